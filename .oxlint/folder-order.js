@@ -25,7 +25,7 @@ const rows = [
   engine("mode"),
   engine("report"),
   engine("bugs", "pages"),
-  engine("campaign", "search"),
+  engine("campaign", "explain", "search"),
   engine("shrink"),
   engine("run", "suite"),
   engine("check", "generators"),

@@ -86,3 +86,7 @@ export const migrateLine = (line: Line): Line | undefined => {
   const event = isOfMachine ? { machineId: line.entity, ...line.event } : convert(line.event, "event", withArguments)
   return isEarlyEvent(event) ? undefined : { ...line, event: event as Line["event"] }
 }
+
+/** The same events, with their objects in today's shape. */
+export const withCurrentObjects = (lines: ReadonlyArray<Line>): ReadonlyArray<Line> =>
+  lines.some(isEarlyLine) ? lines.map((line) => migrateLine(line) ?? line) : lines

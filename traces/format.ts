@@ -12,9 +12,9 @@ import { isEarlyEvent } from "#traces/early-shape.ts"
  * Format 2 added `simulator`, `broke.id` and `broke.says` to the header. Format 3 added `omittedEvents`, and optional
  * fields of events and inputs. Format 4 added the request of a commit, the sync of a request, the events `liveRead.*`
  * and `cloudCall.*`, `broke.obligation.repaired_ms` and `source`. Format 5 added `placeOf` to the steps of an input.
- * All are read.
+ * Format 6 added `broke.objects`. All are read.
  */
-export const formatVersion = 5
+export const formatVersion = 6
 
 export const Header = Schema.Struct({
   plimsoll: Schema.Literal("trace"),
@@ -36,6 +36,11 @@ export const Header = Schema.Struct({
     property: Schema.String,
     invariants: Schema.Array(Schema.Number),
     message: Schema.String,
+    /** The objects concerned, the subject first. Absent before format 6. */
+    objects: Schema.optionalKey(Schema.Array(Schema.Struct({
+      kind: Schema.String, namespace: Schema.optionalKey(Schema.String), name: Schema.String,
+      uid: Schema.optionalKey(Schema.String)
+    }))),
     /** The seq of the violating event; absent for a violation at the end of the run. */
     seq: Schema.optionalKey(Schema.Number),
     /** For a missed deadline: its entity and start time and, if known, the responsible actor and the starting event. */
@@ -94,7 +99,7 @@ const reason = (error: unknown): string =>
   (error instanceof Error ? error.message : String(error)).split("\n").slice(0, 3).join(" ").slice(0, 300)
 
 /** Called with each parsed line before it is decoded. It may throw to reject the line. */
-export type Inspect = (value: unknown, where: string) => void
+export type Inspect = (value: unknown, where: string, text: string) => void
 
 const parseJson = (text: string, where: string, inspect: Inspect | undefined): unknown => {
   let value: unknown
@@ -103,7 +108,7 @@ const parseJson = (text: string, where: string, inspect: Inspect | undefined): u
   } catch {
     throw new BadTrace({ message: `${where} is not JSON: the file is damaged or was cut in the middle of a line` })
   }
-  inspect?.(value, where)
+  inspect?.(value, where, text)
   return value
 }
 
@@ -113,7 +118,7 @@ const readHeader = (text: string | undefined, file: string, inspect: Inspect | u
   if (raw === null || typeof raw !== "object" || raw.plimsoll !== "trace") {
     throw new BadTrace({ message: `${file} is not a Plimsoll trace: line 1 must be a header with "plimsoll":"trace"` })
   }
-  if (![1, 2, 3, 4, formatVersion].includes(raw.format as number)) {
+  if (![1, 2, 3, 4, 5, formatVersion].includes(raw.format as number)) {
     throw new BadTrace({
       message: `${file} has trace format ${String(raw.format)}; this version reads formats 1 to ${formatVersion}. ` +
         "Use the version of Plimsoll that the header names, or a newer one"

@@ -14,7 +14,7 @@ interface Attempt {
 type Request = Extract<Line["event"], { readonly type: "request.sent" }>
 
 /** NotFound and Conflict say that the client's view was stale, and not that the server refuses the work. */
-const isRefusal = (code: number): boolean => code >= 400 && code !== 404 && code !== 409
+export const isRefusal = (code: number): boolean => code >= 400 && code !== 404 && code !== 409
 
 /** The objects and their dependents, at any depth, without those that the trace deletes. */
 const liveSubjects = (

@@ -5,6 +5,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { type NamedObject, objectsIn, objectsNamedIn, referenceTo, wordsIn } from "#traces/mentions.ts"
+import { folded } from "#traces/repetitions.ts"
 
 export interface Focus {
   /** The event that violated the property, or that started its deadline. */
@@ -13,6 +14,8 @@ export interface Focus {
   readonly isDeadline: boolean
   /** The refused attempt that explains the violation. */
   readonly refused?: number | undefined
+  /** The events that the chain of waits cites. */
+  readonly cited: ReadonlyArray<number>
   /** The violation's message, and the entity of its obligation. */
   readonly text: string
   /** The components that acted, or should have. */
@@ -22,6 +25,7 @@ export interface Focus {
 export const relevant_max = 20
 
 const points = {
+  cited: 200,
   /** The operations and faults of a shrunk run are the counterexample. */
   refusal: 150, stepOfShortRun: 90, step: 45, namedRevision: 85, change: 70, restart: 70, cause: 65, sameInstance: 60,
   action: 55, relatedChange: 45, relatedAction: 35, mention: 35, nodeEvent: 30,
@@ -131,6 +135,7 @@ const scorer = (focus: Focus, lines: ReadonlyArray<Line>): (line: Line) => numbe
     return related(line) !== undefined || isOwnWork ? points.relatedAction : 0
   }
   return (line) => {
+    if (focus.cited.includes(line.seq)) return points.cited
     // What follows directly from a refusal has the server's message.
     if (refused !== undefined && (line.seq === refused || (line.cause === refused && "message" in line.event))) {
       return points.refusal
@@ -149,17 +154,24 @@ const scorer = (focus: Focus, lines: ReadonlyArray<Line>): (line: Line) => numbe
   }
 }
 
+export interface Relevant {
+  readonly relevant: ReadonlyArray<Line>
+  readonly repeats: ReadonlyMap<number, number>
+}
+
 /** At most `max` events in the order of the trace, the marked one among them. */
-export const relevantEvents = (focus: Focus, all: ReadonlyArray<Line>, max = relevant_max): ReadonlyArray<Line> => {
+export const relevantEvents = (focus: Focus, all: ReadonlyArray<Line>, max = relevant_max): Relevant => {
   const marked = all[focus.seq]
-  if (marked === undefined) return []
+  if (marked === undefined) return { relevant: [], repeats: new Map() }
   const lines = focus.isDeadline ? all : all.slice(0, focus.seq + 1)
   const scoreOf = scorer(focus, lines)
   const distance = ({ seq }: Line): number => Math.abs(seq - focus.seq) * (seq > focus.seq ? 0.5 : 1)
   const repetitions = new Map<string, number>()
-  const ranked = lines.filter((line) => line !== marked).map((line) => ({ line, score: scoreOf(line) }))
+  const scored = lines.filter((line) => line !== marked).map((line) => ({ line, score: scoreOf(line) }))
     .filter(({ score }) => score > 0)
     .sort((a, b) => distance(a.line) - distance(b.line))
+  const counts = folded(scored.toSorted((a, b) => b.score - a.score).map(({ line }) => line))
+  const ranked = scored.filter(({ line, score }) => counts.has(line) || score >= points.refusal)
     .map(({ line, score }, rank) => {
       const kind = isStep(line) ? String(line.seq) : `${isChange(line) ? line.entity : line.actor} ${line.event.type}`
       const before = repetitions.get(kind) ?? 0
@@ -169,5 +181,7 @@ export const relevantEvents = (focus: Focus, all: ReadonlyArray<Line>, max = rel
     })
     .filter(({ score }) => score >= points.nodeEvent)
     .sort((a, b) => b.score - a.score)
-  return [marked, ...ranked.slice(0, max - 1).map(({ line }) => line)].sort((a, b) => a.seq - b.seq)
+  const relevant = [marked, ...ranked.slice(0, max - 1).map(({ line }) => line)].sort((a, b) => a.seq - b.seq)
+  const repeated = relevant.filter((line) => (counts.get(line) ?? 1) > 1)
+  return { relevant, repeats: new Map(repeated.map((line) => [line.seq, counts.get(line)!])) }
 }

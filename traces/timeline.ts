@@ -125,7 +125,7 @@ const explainedDetails_max = 100
 
 /** The header and the rows of an explanation: each event with its subject, and names in place of uids. */
 export const explainedRows = (
-  lines: ReadonlyArray<Line>, mark: number | undefined, names: Names
+  lines: ReadonlyArray<Line>, mark: number | undefined, names: Names, repeats?: ReadonlyMap<number, number>
 ): ReadonlyArray<string> => {
   const width = lines.reduce((widest, { actor }) => Math.max(widest, actor.length), "actor".length) + 1
   return [`${start("seq", "at", "actor", width)}event, subject, details, [state]`, ...lines.map((line) => {
@@ -133,6 +133,7 @@ export const explainedRows = (
     const subject = isOfRun ? "" : names.about(line)
     const details = clip(names.of(explainedDetailsOf(line, subject, names)), explainedDetails_max)
     const state = isOfRun || line.state === undefined ? "" : `[${stateOf(line)}]`
-    return startOf(line, width) + joined(line.event.type, subject, details, state, line.seq === mark ? "✗" : "")
+    const times = repeats?.has(line.seq) === true ? `(${repeats.get(line.seq)} times)` : ""
+    return startOf(line, width) + joined(line.event.type, subject, details, state, times, line.seq === mark ? "✗" : "")
   })]
 }

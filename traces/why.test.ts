@@ -4,7 +4,7 @@ import type { Line } from "#model/events.ts"
 import { changesText } from "#traces/changes.ts"
 import { Names } from "#traces/names.ts"
 import { explainedRows } from "#traces/timeline.ts"
-import { seenBy, why } from "#traces/why.ts"
+import { why } from "#traces/why.ts"
 
 const uid = "00000001-0000-4000-8000-000000000000"
 const other = "00000002-0000-4000-8000-000000000000"
@@ -96,29 +96,6 @@ describe("the explanation of a missed deadline", () => {
     expect(why(broke(uid, 10), lines, 4).lines.map(({ seq }) => seq)).toEqual([1, 4])
     expect(why({ property: "p", seq: 4 }, lines)).toMatchObject({ seq: 4, actors: ["scheduler/0"] })
     expect(why(undefined, lines).seq).toBe(11)
-  })
-})
-
-describe("what a component had observed", () => {
-  const pods = new Set(["pods"])
-  it("compares its latest cache with the committed changes", () => {
-    expect(seenBy(["scheduler/0"], lines, pods)).toEqual(["scheduler/0 had observed pods?a=b up to revision 7 " +
-      "(event 3, 0.009 s); 2 changes to pods followed, the last at revision 9 (event 10, 0.015 s), " +
-      "counting those outside its selector"])
-    expect(seenBy(["scheduler/0"], lines.slice(0, 10), pods)[0]).toContain("1 change to pods followed")
-    expect(why(broke(uid, 10), lines).seen).toHaveLength(1)
-  })
-  it("reports an up-to-date cache only for a named resource", () => {
-    const all = [...lines,
-      ...lined([100, "scheduler/0", "informer.reflector", "pods?a=b", copy(9, "reflector.listed")])]
-    expect(seenBy(["scheduler/0"], all, pods)[0]).toContain("no change to pods was committed later")
-    expect(seenBy(["scheduler/0"], all, new Set())).toEqual([])
-  })
-  it("is empty after a restart and for another resource", () => {
-    const started = { type: "process.started" }
-    const again = [...lines, ...lined([100, "machine/cp", "hardware.process", "scheduler/0", started])]
-    expect(seenBy(["scheduler/0"], again, pods)).toEqual([])
-    expect(seenBy(["scheduler/0"], lines, new Set(["nodes"]))).toEqual([])
   })
 })
 

@@ -1,8 +1,8 @@
 /**
  * Explains a violation from its trace. For a missed deadline the explanation is the event that started it, followed by
  * the events of its object and of the components that should have acted. For any other violation it is the causal past
- * of the violating event. Both come with what those components had observed in their informer caches. A liveness
- * violation at the end of a run is explained from the attempt that was refused, if there is one.
+ * of the violating event. A liveness violation at the end of a run is explained from the attempt that was refused, if
+ * there is one.
  */
 import type { Line } from "#model/events.ts"
 import type { Header } from "#traces/format.ts"
@@ -22,13 +22,19 @@ export interface Why {
   readonly relevant: ReadonlyArray<Line>
   /** The components that acted, or should have. */
   readonly actors: ReadonlyArray<string>
-  /** One sentence for each of their informer caches that matters. */
-  readonly seen: ReadonlyArray<string>
+  /** The resources whose informer caches matter, or none if all do, and the event at which they do. */
+  readonly caches: { readonly resources: ReadonlySet<string>; readonly until: number }
+  /** By the `seq` of a relevant event that repeats: how many events it stands for. */
+  readonly repeats: ReadonlyMap<number, number>
 }
-type Explanation = Omit<Why, "relevant">
+/** The events and objects that are known to belong to the explanation. */
+export interface Cited {
+  readonly seqs: ReadonlyArray<number>
+  readonly uids: ReadonlyArray<string>
+}
+type Explanation = Omit<Why, "relevant" | "repeats">
 type Obligation = NonNullable<NonNullable<Header["broke"]>["obligation"]>
 
-const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`
 /** True of an actor that only stores and forwards what others decide, or that is not a component. */
 const isBystander = (actor: string): boolean => /^(etcd|api-server|machine|world|user)(\/|$)/.test(actor)
 
@@ -86,8 +92,8 @@ const explainDeadline =
   const isIncluded = ({ actor }: Line) => actor === "etcd" || !isBystander(actor) || actors.has(actor)
   const selected = lines.filter((line) => past.has(line.seq) || (line.seq >= start.seq &&
     ((reference(line) !== undefined && isIncluded(line)) || isLifecycleEvent(line, actors))))
-  return { seq: start.seq, lines: selected, actors: [...actors],
-    seen: seenBy([...actors], lines, new Set([...objects.map(({ resource }) => resource), ...resourcesOf(start)])) }
+  const resources = new Set([...objects.map(({ resource }) => resource), ...resourcesOf(start)])
+  return { seq: start.seq, lines: selected, actors: [...actors], caches: { resources, until: lines.length - 1 } }
 }
 
 const explainEvent = (seq: number, lines: ReadonlyArray<Line>): Explanation => {
@@ -96,52 +102,11 @@ const explainEvent = (seq: number, lines: ReadonlyArray<Line>): Explanation => {
   const actors = lines[seq]?.actor.startsWith("etcd/") ? []
     : past.filter(({ actor }) => !isBystander(actor)).slice(-1).map(({ actor }) => actor)
   const resources = new Set(resourcesOf(lines[seq]))
-  return { seq, lines: past, actors, seen: seenBy(actors, lines.slice(0, seq + 1), resources) }
-}
-
-interface Cache { readonly resource: string; readonly revision: number; readonly line: Line }
-/** The latest revision that each of the actor's reflectors has reported since its process started. */
-const cachesOf = (actor: string, lines: ReadonlyArray<Line>): ReadonlyMap<string, Cache> => {
-  const caches = new Map<string, Cache>()
-  for (const line of lines) {
-    const { event } = line
-    if (line.chart === "hardware.process" && line.entity === actor && event.type === "process.started") caches.clear()
-    if (line.actor !== actor || (event.type !== "reflector.listed" && event.type !== "reflector.reported")) continue
-    caches.set(line.entity, { resource: event.resource, revision: event.resourceVersion, line })
-  }
-  return caches
-}
-
-/**
- * Compares each actor's informer caches with what was committed by the end of `lines`. If `resources` is not empty, it
- * reports the caches of those resources; otherwise it reports every cache that is behind, except of Leases.
- */
-export const seenBy = (
-  actors: ReadonlyArray<string>, lines: ReadonlyArray<Line>, resources: ReadonlySet<string>
-): ReadonlyArray<string> => {
-  const changes = new Map<string, Array<{ readonly revision: number; readonly line: Line }>>()
-  for (const line of lines) {
-    const { event } = line
-    if (event.type !== "object.created" && event.type !== "object.updated" && event.type !== "object.deleted") continue
-    if (!changes.has(event.resource)) changes.set(event.resource, [])
-    changes.get(event.resource)!.push({ revision: event.revision, line })
-  }
-  return actors.flatMap((actor) => [...cachesOf(actor, lines)].flatMap(([reflector, { resource, revision, line }]) => {
-    if (resources.size > 0 ? !resources.has(resource) : resource === "leases") return []
-    const missing = (changes.get(resource) ?? []).filter((change) => change.revision > revision)
-    if (missing.length === 0 && resources.size === 0) return []
-    const last = missing.at(-1)
-    return [`${actor} had observed ${reflector} up to revision ${revision} ` +
-      `(event ${line.seq}, ${seconds(line.at_ms)}); ` +
-      (last === undefined ? `no change to ${resource} was committed later`
-        : `${missing.length === 1 ? "1 change" : `${missing.length} changes`} to ${resource} followed, the last at ` +
-          `revision ${last.revision} (event ${last.line.seq}, ${seconds(last.line.at_ms)})` +
-          (reflector.includes("?") ? ", counting those outside its selector" : ""))]
-  }))
+  return { seq, lines: past, actors, caches: { resources, until: seq } }
 }
 
 /** The objects that a violation's text names, or its Nodes if it names nothing else. */
-const subjectsIn = (text: string, objects: ReadonlyArray<NamedObject>): ReadonlyArray<NamedObject> => {
+export const subjectsIn = (text: string, objects: ReadonlyArray<NamedObject>): ReadonlyArray<NamedObject> => {
   const named = objectsNamedIn(text, objects).filter(({ resource }) => resource !== "namespaces")
   const others = named.filter(({ resource }) => resource !== "nodes" && resource !== "csinodes")
   return others.length > 0 ? others : named
@@ -173,7 +138,9 @@ type Broke = NonNullable<Header["broke"]>
 type Violation = Pick<Broke, "obligation" | "property" | "seq"> & Partial<Pick<Broke, "kind" | "message">>
 
 /** `at`: an event to explain instead of the violation. */
-export const why = (violation: Violation | undefined, lines: ReadonlyArray<Line>, at?: number): Why => {
+export const why = (
+  violation: Violation | undefined, lines: ReadonlyArray<Line>, at?: number, cited: Cited = { seqs: [], uids: [] }
+): Why => {
   const given: Partial<Violation> = at === undefined ? violation ?? {} : {}
   const { kind, message = "", obligation, property = "", seq } = given
   const text = `${message} ${obligation?.entity ?? ""}`
@@ -184,6 +151,8 @@ export const why = (violation: Violation | undefined, lines: ReadonlyArray<Line>
   const standIn = isAtEnd ? refused?.seq ?? lastChangeNamedIn(message, lines) : undefined
   const explanation = deadline ?? explainEvent(at ?? seq ?? standIn ?? lines.length - 1, lines)
   const isDeadline = (deadline ?? standIn) !== undefined
-  return { ...withHistory(explanation, text, lines, seq ?? lines.length), refused: refused?.seq,
-    relevant: relevantEvents({ ...explanation, isDeadline, refused: refused?.seq, text }, lines) }
+  const withCited = [text, ...cited.uids].join(" ")
+  const focus = { ...explanation, isDeadline, refused: refused?.seq, text: withCited, cited: cited.seqs }
+  return { ...withHistory(explanation, withCited, lines, seq ?? lines.length), refused: refused?.seq,
+    ...relevantEvents(focus, lines) }
 }

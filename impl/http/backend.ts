@@ -30,4 +30,6 @@ export interface Backend {
     readonly cancel: () => void
   }
   advance(by_ms: number): Promise<void>
+  /** Present if the cluster is that of a trace. Returns the new moment. Throws Refusal. */
+  moveTo?(moment: string): object
 }

@@ -70,6 +70,7 @@ class Exchange {
     const { as, mediaType } = negotiate(headers.accept)
     this.#mediaType = mediaType
     if (path === "/plimsoll/advance") return this.#advance(query)
+    if (path === "/plimsoll/moment" && this.#backend.moveTo !== undefined) return this.#move(query)
     const resources = withViews(this.#backend.resources())
     const isAggregated = as === "APIGroupDiscoveryList" && (path === "/api" || path === "/apis")
     const document = discoveryAt(path, resources, isAggregated) ?? openApiAt(path, resources)
@@ -148,6 +149,13 @@ class Exchange {
     }
     await this.#backend.advance(Math.ceil(seconds * 1000))
     this.#send(200, { now: timeOf(this.#backend.now_ms()) })
+  }
+
+  #move(query: URLSearchParams): void {
+    if (this.#request.method !== "POST") throw new Refusal(methodNotAllowed)
+    // A query reads the sign of "+10s" as a space.
+    const moment = this.#backend.moveTo!((query.get("at") ?? "").replaceAll(" ", "+"))
+    this.#send(200, { ...moment, now: timeOf(this.#backend.now_ms()) })
   }
 
   async #watch(client: string, request: Request, form: Form): Promise<void> {

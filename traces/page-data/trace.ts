@@ -95,6 +95,17 @@ export interface Violation {
   readonly isRejection: boolean
 }
 
+/** A link of the chain of what waits for what. */
+export interface ChainLink {
+  readonly depth: number
+  readonly says: string
+  /** True for an object, a step or a fault; false for one of an object's reasons. */
+  readonly isHeading: boolean
+  /** Its event, and its index of `objects`; or -1. */
+  readonly row: number
+  readonly object: number
+}
+
 export type Tab = "cluster" | "caches" | "object" | "chart" | "event"
 
 export interface TraceIndex {
@@ -103,6 +114,7 @@ export interface TraceIndex {
   readonly notes: ReadonlyArray<string>
   readonly omission?: string
   readonly violation?: Violation
+  readonly chain?: ReadonlyArray<ChainLink>
   /** False for a counterexample of the model checker, whose steps have no times. */
   readonly isTimed: boolean
   readonly strings: ReadonlyArray<string>
@@ -128,6 +140,8 @@ export interface Opening {
   /** The few rows that explain the violation best, and its whole causal past. */
   readonly key: ReadonlyArray<number>
   readonly past: ReadonlyArray<number>
+  /** By the row of a key event that repeats: how many events it stands for. */
+  readonly repeats?: Readonly<Record<number, number>>
   /** The components that acted or should have, and the objects that the violation names. */
   readonly actors: ReadonlyArray<string>
   readonly objects: ReadonlyArray<number>

@@ -43,6 +43,19 @@ it("opens on the failure, with its steps and the stale cache", async () => {
   expect(await accessibilityViolations(page)).toEqual([])
 })
 
+it("begins with the chain of waits, whose links lead to events and objects", async () => {
+  await inProcess("run", packageFile("examples/scenario/cron-job.scenario.yaml"), "--out", directory)
+  const page = await open(`${directory}/cron-job-seed-1.html`)
+  await text(".chain").toMatch(/^CronJob .*Forbid.*Job .*Pod .*terminating.*Node .*loses power$/)
+  await text(`${panel} .chip.bad`).toMatch(/job\/revoke-\d+ FailureTarget, 1 terminating/)
+  await text("[role=listbox]").toMatch(/cronJob\.decided.*\d+ times/)
+  expect(await accessibilityViolations(page)).toEqual([])
+  await page.locator(".chain button", { hasText: /^Job / }).click()
+  await text(panel).toContain("jobs")
+  await page.locator(".chain button").last().click()
+  await text(selected).toContain("loseNode")
+})
+
 it("travels in time by slider, keys and links", async () => {
   const crash = trace.lines.find(({ event }) => event.type === "process.crashed")
   const page = await open(staleRead, { fragment: `#seq=${crash.seq}&tab=cluster`, colorScheme: "dark" })

@@ -65,7 +65,7 @@ const vacanciesOf = ({ view: { pods, replicas, start } }: View): ReadonlyArray<n
   return vacant.filter((ordinal) => batchOf(ordinal) === batchOf(vacant[0]!))
 }
 
-function* candidates(view: View): Generator<Write> {
+export function* candidates(view: View): Generator<Write> {
   const { pods } = view.view
   for (const ordinal of vacanciesOf(view)) yield { type: "pod.created", ordinal, pod: newPod(view, ordinal) }
   for (const { ordinal } of pods) yield { type: "pod.deleted", ordinal, isForced: false }

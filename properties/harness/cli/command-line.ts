@@ -51,6 +51,17 @@ const requireSeparator = ([name = "", ...rest]: ReadonlyArray<string>): Effect.E
     { message: `unexpected argument "${first}": a command goes after --, as in plimsoll ${name} -- ${first} …` }))
 }
 
+/** Without this, `show a.ndjson b.ndjson` would run the second file. */
+const requireClientSeparator = ([name, ...rest]: ReadonlyArray<string>): Effect.Effect<void, BadInput> => {
+  if (name !== "show") return Effect.void
+  const own = rest.includes("--") ? rest.slice(0, rest.indexOf("--")) : rest
+  const isValue = (word: string, before = ""): boolean =>
+    /^--(why|all|serve|json)$/.test(before) ? /^(true|false)$/.test(word) : /^--(?!no-)[^=]+$/.test(before)
+  const [, second] = own.filter((word, i) => (word === "-" || !word.startsWith("-")) && !isValue(word, own[i - 1]))
+  return second === undefined ? Effect.void : Effect.fail(new BadInput(
+    { message: `unexpected argument "${second}": show takes one file, and a command goes after --` }))
+}
+
 /** The parser gives no values for a command line that it refuses, so this finds the report's files by itself. */
 const removeVerdictsNamedIn = ([name, ...args]: ReadonlyArray<string>): void => {
   if (!verdictCommands.some((command) => command.name === name)) return
@@ -65,7 +76,9 @@ export const runCommandLine = async (args: ReadonlyArray<string>): Promise<numbe
   knownSecrets.clear()
   const words = withRepeatedFlags(args)
   const exit = await Effect.runPromiseExit(
-    Effect.andThen(requireSeparator(words), Command.runWith(plimsoll, { version, renderErrors: true })(words)).pipe(
+    requireSeparator(words).pipe(
+      Effect.andThen(requireClientSeparator(words)),
+      Effect.andThen(Command.runWith(plimsoll, { version, renderErrors: true })(words)),
       Effect.provideService(CliOutput.Presenter, presenter),
       Effect.provide(NodeServices.layer)
     ))

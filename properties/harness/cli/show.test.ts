@@ -8,7 +8,7 @@ import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { partsOf } from "#properties/harness/engine/bugs/catalogue.ts"
 import { inProcess } from "#properties/testing/cli.ts"
 import { decodeTrace } from "#traces/format.ts"
-import { why } from "#traces/why.ts"
+import { explainTrace } from "#properties/harness/engine/explain.ts"
 
 it("a missed deadline is explained by the event that started it", () => {
   const kept = readSavedInput(new URL("../../../traces/bugs/sch-03.json", import.meta.url).pathname)
@@ -17,7 +17,7 @@ it("a missed deadline is explained by the event that started it", () => {
   const { header, lines } = decodeTrace(text, "sch-03")
   const { actor, entity, seq: opened } = header.broke!.obligation!
   expect([entity.endsWith(" of scheduler/0"), actor]).toEqual([true, "scheduler/0"])
-  const { actors, lines: shown, seen, seq } = why(header.broke, lines)
+  const { actors, lines: shown, seen, seq } = explainTrace({ header, lines })
   expect([seq, lines[seq]!.event.type, actors]).toEqual([opened, "podBinding.failed", ["scheduler/0"]])
   expect(shown.at(-1)!.seq).toBeLessThan(lines.length - 10)
   expect(seen.join("\n")).toMatch(/^scheduler\/0 had observed pods\S* up to revision \d+ \(event \d+, [\d.]+ s\)/)

@@ -1,4 +1,4 @@
-/** plimsoll show: its flags. show-trace.ts runs it. */
+/** plimsoll show: its flags. commands/show/trace.ts runs it. */
 import { Argument, Command, Flag } from "effect/cli"
 import { handler, json, optional, toggle } from "#properties/harness/cli/commands/flags.ts"
 import type { ShowFlags } from "#properties/harness/cli/commands/show/trace.ts"
@@ -6,9 +6,17 @@ import type { ShowFlags } from "#properties/harness/cli/commands/show/trace.ts"
 export const show = Command.make("show", {
   file: Argument.String("file").pipe(Argument.withDescription(
     "A trace, or a recording, audit log or kubectl output as judge takes it; - reads standard input")),
-  why: toggle("why", "Print the 20 events that best explain the violation, or the event of --at"),
+  command: Argument.String("command").pipe(Argument.withDescription(
+    "After --: a client such as kubectl, which runs against the cluster as it was at --at"), Argument.atLeast(0)),
+  why: toggle("why", "Print what waits for what, and the key events of the violation or of the event of --at"),
+  object: optional(Flag.String("object"),
+    "Explain KIND/NAME or KIND/NAMESPACE/NAME instead of the violation; implies --why"),
   all: toggle("all", "With --why, print every event that led to it"),
-  at: optional(Flag.Int("at"), "Sequence number of the event to mark and explain (default: the violation)"),
+  at: optional(Flag.String("at"),
+    "The moment: an event's number, a time such as 5m30s, or violation-10s (default: the violation, or the end)"),
+  serve: toggle("serve", "Serve the cluster as it was at --at, read-only; each line of input moves the moment"),
+  view: optional(Flag.String("view"),
+    "With --serve or a client, serve this component's caches, such as scheduler (default: the committed objects)"),
   chart: optional(Flag.String("chart"),
     "Print only events of statecharts with this prefix, such as etcd (default: all)"),
   last: optional(Flag.Int("last"), "Print only the last N events (default: all)"),
@@ -18,4 +26,4 @@ export const show = Command.make("show", {
   json
 }, handler(async (given: ShowFlags) =>
   (await import("#properties/harness/cli/commands/show/trace.ts")).show(given))).pipe(
-  Command.withDescription("Print a trace as a timeline"))
+  Command.withDescription("Print or explain a trace, or run kubectl against any moment of it"))

@@ -191,7 +191,7 @@ const recordedFinding = async (shrunk: Shrunk, plan: Plan, player: Player, conte
     isMinimal: isMinimal === true,
     lines: upToViolation,
     properties: plan.flags.properties,
-    page: broken && trace && writePageBeside(trace)
+    ...(broken !== undefined && trace !== undefined && writePageBeside(trace))
   })
   const whyMissing = isInterrupted
     ? "the recording was interrupted, so the trace ends before the violation"

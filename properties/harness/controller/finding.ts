@@ -168,7 +168,7 @@ export const writtenFinding = (found: Counterexample, context: Context): Finding
     runs: found.count,
     trace,
     scenario,
-    page: trace && writePageBeside(trace),
+    ...(trace !== undefined && writePageBeside(trace)),
     replay: scenario && replayCommand(scenario, plan, context)
   }
 }

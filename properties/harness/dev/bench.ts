@@ -70,6 +70,7 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   judge: async () => (await import("#properties/harness/dev/bench/judge.ts")).judgeBench(),
   search: async () => (await import("#properties/harness/dev/bench/search.ts")).searchBench(console.error),
   serve: async () => (await import("#properties/harness/dev/bench/serve.ts")).serveBench(),
+  moment: async () => (await import("#properties/harness/dev/bench/moment.ts")).momentBench(),
   viewer: async () => (await import("#properties/harness/dev/bench/viewer.ts")).viewerBench()
 }
 

@@ -20,8 +20,8 @@ export interface Conclusion extends Pick<Concluded, "sentence" | "verdict"> {
   readonly doubts: ReadonlyArray<string>
 }
 
-/** The paths of the pages, by the id of the property or chart. */
-type Pages = ReadonlyMap<string, string>
+/** The pages, by the id of the property or chart. */
+type Pages = ReadonlyMap<string, Pick<Finding, "chain" | "page">>
 
 interface Violated {
   readonly claim: Pick<Verdict, "id" | "invariants" | "says">
@@ -71,7 +71,7 @@ const judgedFinding = ({ breach, claim }: Violated, pages: Pages): Finding => ({
   ...findingOf({ ...claim, ...breach }),
   source: sourceOf(breach.where),
   details: [["At", placeOf(breach)]],
-  page: pages.get(breach.chart ?? claim.id),
+  ...pages.get(breach.chart ?? claim.id),
   waiver: "reason" in breach ? breach.reason : undefined
 })
 

@@ -22,13 +22,14 @@ export const firstViolations = ({ unknownCharts, verdicts }: Judged): ReadonlyAr
 ].sort((a, b) => (a.seq ?? Number.MAX_SAFE_INTEGER) - (b.seq ?? Number.MAX_SAFE_INTEGER))
 
 const brokeOf = (
-  { id, invariants, kind, message, name, obligation, says, seq }: FirstViolation, excerpt: Excerpt, start_ms: number
+  { id, invariants, kind, message, name, objects, obligation, says, seq }: FirstViolation, excerpt: Excerpt,
+  start_ms: number
 ): NonNullable<StoredTrace["header"]["broke"]> => {
   const at = excerpt.seqOf(seq) ?? (obligation === undefined ? excerpt.lastOfObject : undefined)
   const { seq: opened, ...owed } = obligation ?? { entity: "", since_ms: 0 }
   const openedAt = excerpt.seqOf(opened)
   return {
-    kind, id, says, property: name, invariants, ...at !== undefined && { seq: at },
+    kind, id, says, property: name, invariants, ...objects && { objects }, ...at !== undefined && { seq: at },
     message: message.replace(/(?<=\bevent )\d+/g, (number) => String(excerpt.seqOf(Number(number)) ?? number)),
     ...obligation !== undefined &&
       { obligation: { ...owed, since_ms: owed.since_ms - start_ms, ...openedAt !== undefined && { seq: openedAt } } }

@@ -60,7 +60,7 @@ export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: 
   const { judged } = judgement
   const violations = [...judged.unknownCharts, ...judged.verdicts.flatMap((verdict) => verdict.violations ?? [])]
   blameUser(violations, choice)
-  const pages = violations.length === 0 ? new Map<string, string>() : await writeJudgePages(judgement, out)
+  const pages = violations.length === 0 ? new Map<string, never>() : await writeJudgePages(judgement, out)
   return {
     ...evidenceOf(judged, choice, pages),
     warnings: judged.unusedAllowances.map(({ object, property, where }) => ({
@@ -82,7 +82,7 @@ export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: 
       ...judged,
       ...earlyKeys(judged),
       verdicts: withMerged(judged.verdicts),
-      pages: Object.fromEntries(pages)
+      pages: Object.fromEntries([...pages].map(([id, { page }]) => [id, page]))
     })
   }
 }

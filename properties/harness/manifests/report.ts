@@ -108,7 +108,7 @@ const writtenFinding = (found: Counterexample, checked: Checked, { isVerbose }: 
     ...described,
     details: [...described.details, ...listed("Waive", waiverHint(found))],
     runs: result.outcomes.filter(({ violations }) => violations.map(keyOf).includes(keyOf(found))).length,
-    page: trace && writePageBeside(trace),
+    ...(trace !== undefined && writePageBeside(trace)),
     scenario: writtenIfPossible(file, () =>
       writeText(file, scenarioText(file, { ...found, aimed }, origin), isPrivate(checked))
     )

@@ -97,7 +97,7 @@ const writtenFinding = async (
   }
   return {
     ...applicationFinding(counterexample, written, setting),
-    page: written && writePageBeside(written),
+    ...(written !== undefined && writePageBeside(written)),
     scenario: writtenIfPossible(file, () => writeText(file, text(), hasSecret(plan.application.objects, steps)))
   }
 }

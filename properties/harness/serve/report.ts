@@ -47,8 +47,8 @@ export const liveFinding = (
 ): Finding => {
   const { trace, violations } = run
   if (!existsSync(trace)) return findingOf(broken)
-  const page = broken === violations[0] ? writePageBeside(trace) : undefined
-  return { ...findingOf(broken), trace, page, replay: commandText(["replay", trace], { properties }) }
+  const paged = broken === violations[0] ? writePageBeside(trace) : undefined
+  return { ...findingOf(broken), trace, ...paged, replay: commandText(["replay", trace], { properties }) }
 }
 
 /** The parts of a report that do not depend on who started the sessions. */

@@ -22,6 +22,7 @@ const EventRow = ({ place, view }: { place: number; view: View }): JSX.Element =
   const { isTimed, opening, spans, violation } = store.index
   const row = shown[place]!
   const [subject, details] = [store.text("subject", row), store.text("details", row)]
+  const repeats = view.filter.scope === "key" ? opening.repeats?.[row] : undefined
   const loop = isTimed ? undefined : spans.find(({ kind }) => kind === "loop")
   return (
     <div role="option" id={`row-${row}`} aria-selected={row === view.row} aria-posinset={place + 1}
@@ -33,6 +34,7 @@ const EventRow = ({ place, view }: { place: number; view: View }): JSX.Element =
       <span class="what" title={`${subject} ${details}`}>
         <b>{store.text("type", row)}</b> {subject} <span class="muted">{details}</span>
       </span>
+      {repeats !== undefined && <span class="time">{repeats} times</span>}
       {row === opening.marked && <span class="mark">✗ {violation?.mark}</span>}
     </div>
   )

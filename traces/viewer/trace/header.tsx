@@ -2,6 +2,7 @@
 import type { JSX } from "preact"
 import { useMemo } from "preact/hooks"
 import { ThemeButton } from "#traces/viewer/theme.tsx"
+import { Chain } from "#traces/viewer/trace/chain.tsx"
 import { count } from "#traces/viewer/trace/store.ts"
 import type { View } from "#traces/viewer/trace/view.ts"
 
@@ -30,7 +31,7 @@ const Steps = ({ view: { reveal, row, store } }: { view: View }): JSX.Element | 
 }
 
 export const Header = ({ view }: { view: View }): JSX.Element => {
-  const { notes, omission, title, violation } = view.store.index
+  const { chain = [], notes, omission, title, violation } = view.store.index
   return (
     <header>
       <div class="violation" tabIndex={0} role="group" aria-label="Summary">
@@ -43,6 +44,7 @@ export const Header = ({ view }: { view: View }): JSX.Element => {
             {violation.source !== undefined && <><dt>Source</dt><dd><code>{violation.source}</code></dd></>}
           </dl>
         </>}
+        {chain.length > 0 && <Chain chain={chain} view={view} />}
         <p class="muted">{[...violation === undefined ? [] : [title], ...notes].join(" · ")}</p>
         {omission !== undefined && <p class="badge warn">{omission}</p>}
         {view.problem !== undefined && <p class="badge bad" role="alert">{view.problem}</p>}

@@ -14,7 +14,7 @@ import { Run } from "#properties/harness/engine/run.ts"
 const events = 200_000
 
 /** The standard run, with a ReplicaSet scaled every five seconds so that the trace is not mostly heartbeats. */
-const recorded = (): ReadonlyArray<Line> => {
+export const recorded = (): ReadonlyArray<Line> => {
   const lines: Array<Line> = []
   const standard = standardRun(11)
   const scaled = Array.from({ length: 1_400 }, (_, i): Operation => ({ type: "replicaSet.scale", id: 1_000 + i,

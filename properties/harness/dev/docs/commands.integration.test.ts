@@ -146,7 +146,7 @@ it("the installed package checks the example controller and the example recordin
   await runBlock(blocksOf("docs/real-clusters.md")[0], project)
 })
 
-const pagesWithOutput = ["histories", "manifests", "model-checking", "own-implementation", "real-clusters",
+const pagesWithOutput = ["debugging", "histories", "manifests", "model-checking", "own-implementation", "real-clusters",
   "scenarios", "writing-properties"]
 it.each(pagesWithOutput)("docs/%s.md shows real output", async (page) => {
   const blocks = blocksOf(`docs/${page}.md`).filter(({ lang }) => lang === "console")

@@ -82,6 +82,15 @@ const isDeeperThan = (value: object, levels: number): boolean => {
 export const isTooDeep = (value: unknown): boolean =>
   typeof value === "object" && value !== null && isDeeperThan(value, inputLimits.nesting)
 
+/** False if the JSON text has too few brackets to be too deep. Counting them is much faster than `isTooDeep`. */
+export const mayBeTooDeep = (json: string): boolean => {
+  let brackets = 0
+  for (const bracket of ["{", "["]) {
+    for (let at = json.indexOf(bracket); at >= 0; at = json.indexOf(bracket, at + 1)) brackets++
+  }
+  return brackets >= inputLimits.nesting
+}
+
 /** Enforces the limits on text without a record. */
 export class SinceLastRecord {
   readonly #name: string

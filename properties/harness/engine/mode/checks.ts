@@ -76,7 +76,7 @@ export const headerOf = (input: RunInput, broken: Broken | undefined, about: Abo
     ...(broken === undefined ? {} : {
       broke: {
         kind: broken.kind, id: broken.id, says: broken.says, property: broken.property, invariants: broken.invariants,
-        message: firstLine(broken.message),
+        message: firstLine(broken.message), objects: broken.objects,
         ...(seq === undefined ? {} : { seq }),
         ...(broken.obligation === undefined ? {} : { obligation: broken.obligation })
       }

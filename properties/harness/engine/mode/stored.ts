@@ -1,7 +1,7 @@
 /** Reads the files that Plimsoll itself wrote, of this release or an earlier one: traces and saved inputs. */
 import { decodeRunInput, type RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { BadInput, nameOf } from "#properties/harness/engine/files/bad-input.ts"
-import { isTooDeep, overLimit } from "#properties/harness/engine/files/limits.ts"
+import { isTooDeep, mayBeTooDeep, overLimit } from "#properties/harness/engine/files/limits.ts"
 import { checkRunSize } from "#properties/harness/engine/files/run-limits.ts"
 import { fileKindOf, wrongFileKindError } from "#properties/harness/engine/files/file-kind.ts"
 import { isMapping } from "#properties/harness/engine/files/documents.ts"
@@ -22,8 +22,8 @@ export type SavedInput = Regression & { readonly broke: { readonly id: string } 
 
 export const traceIn = (text: string, name: string): StoredTrace => {
   try {
-    const trace = decodeTrace(text, name, (value, where) => {
-      if (isTooDeep(value)) throw overLimit("nesting", where)
+    const trace = decodeTrace(text, name, (value, where, json) => {
+      if (mayBeTooDeep(json) && isTooDeep(value)) throw overLimit("nesting", where)
     })
     const { broke, ...header } = trace.header
     return { ...trace, header: broke === undefined ? header : { ...header, broke: { ...broke, id: storedId(broke) } } }

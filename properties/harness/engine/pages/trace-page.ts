@@ -1,6 +1,8 @@
 /** Builds the page of a trace: the viewer of traces/viewer/trace/, with the trace as its data. */
 import { charts } from "#model/cluster.ts"
 import type { Line } from "#model/events.ts"
+import { explainTrace } from "#properties/harness/engine/explain.ts"
+import { isHeading, type Link } from "#properties/harness/engine/explain/link.ts"
 import { chartDrawing } from "#properties/harness/engine/pages/chart-drawing.ts"
 import { type ChartStep, chartStepper } from "#properties/harness/engine/pages/trace/chart-steps.ts"
 import { ClusterHistory } from "#properties/harness/engine/pages/trace/cluster-history.ts"
@@ -13,7 +15,6 @@ import { reported_ms } from "#properties/framework/history/bounds.ts"
 import type { Header } from "#traces/format.ts"
 import { Names } from "#traces/names.ts"
 import { explainedDetailsOf } from "#traces/timeline.ts"
-import { why } from "#traces/why.ts"
 
 export interface ShownTrace {
   /** The page opens on the violation in `broke`. */
@@ -23,6 +24,7 @@ export interface ShownTrace {
   readonly file?: string | undefined
   /** An event to open on and to explain, instead of the violation. */
   readonly at?: number | undefined
+  readonly chain?: ReadonlyArray<Link>
 }
 
 /** A page holds this many consecutive events at most. */
@@ -67,8 +69,9 @@ const omissionOf = ({ from, to }: Excerpt, total: number): string =>
 
 /** `events_max` is for tests. */
 export const tracePage = (trace: ShownTrace, events_max = pageEvents_max): string => {
-  const { at, header: { broke, source, why: title }, lines } = trace
-  const explained = lines.length === 0 || (broke ?? at) === undefined ? undefined : why(broke, lines, at)
+  const { at, chain = [], header: { broke, source, why: title }, lines } = trace
+  const explained = lines.length === 0 || (broke ?? at ?? chain[0]) === undefined ? undefined
+    : explainTrace(trace, at, chain)
   const excerpt = excerptOf(lines, explained?.seq ?? 0, explained?.relevant ?? [], events_max)
   const rowsBySeq = new Map(excerpt.lines.map(({ seq }, row) => [seq, row]))
   const rowOf = (seq: number | undefined): number => rowsBySeq.get(seq ?? -1) ?? -1
@@ -76,6 +79,8 @@ export const tracePage = (trace: ShownTrace, events_max = pageEvents_max): strin
   const { deadlines, ...opened } = openingOf({ at, broke, explained, history, lines, names, rowOf, rows, source })
   return encodePage(rows, {
     title, notes: notesOf(trace), isTimed: true, ...opened,
+    chain: chain.map((link) => ({ depth: link.depth, says: link.says, isHeading: isHeading(link), row: rowOf(link.seq),
+      object: history.objectByUid.get(link.object?.uid ?? "") ?? -1 })),
     ...excerpt.to - excerpt.from < lines.length && { omission: omissionOf(excerpt, lines.length) },
     objects: history.objects, parts: history.parts, machines: [...history.machines], reportDelay_ms: reported_ms,
     spans: [...spansIn(excerpt.lines), ...deadlines],

@@ -1,8 +1,8 @@
 /** The text that explains a violation, as `check`, `merge` and `show --why` print it. */
 import type { Line } from "#model/events.ts"
+import type { Explanation } from "#properties/harness/engine/explain.ts"
 import { Names } from "#traces/names.ts"
 import { explainedRows } from "#traces/timeline.ts"
-import type { Why } from "#traces/why.ts"
 
 /** Names for the uids in a trace. Objects keep the names that the violation's message uses. */
 export const namesIn = (lines: ReadonlyArray<Line>): Names => {
@@ -13,5 +13,8 @@ export const namesIn = (lines: ReadonlyArray<Line>): Names => {
 
 /** `events`: the events of the explanation to print. `mark`: the event to mark, if any. */
 export const explanationText = (
-  { seen }: Why, events: ReadonlyArray<Line>, mark: number | undefined, names: Names
-): ReadonlyArray<string> => [...explainedRows(events, mark, names), ...seen.length === 0 ? [] : ["", ...seen]]
+  { relevant, repeats, seen }: Explanation, events: ReadonlyArray<Line>, mark: number | undefined, names: Names
+): ReadonlyArray<string> => [
+  ...explainedRows(events, mark, names, events === relevant ? repeats : undefined),
+  ...seen.length === 0 ? [] : ["", ...seen]
+]

@@ -1,5 +1,6 @@
 /** The reporter for programs. docs/report.schema.json is generated from the schema of the common part. */
 import { Schema } from "effect"
+import { bases } from "#properties/harness/engine/explain/link.ts"
 import { version } from "#properties/harness/engine/package-files.ts"
 import { claimStatuses, reasonOf, statusOf } from "#properties/harness/engine/report/claims.ts"
 import type { Concluded } from "#properties/harness/engine/report/report.ts"
@@ -37,6 +38,15 @@ const Mismatch = Schema.Struct({
   cause: optional(ObjectRef.annotate({ description: "The object from which the expected value follows" }))
 })
 
+const Link = Schema.Struct({
+  depth: Schema.Int.annotate({ description: "An object waits for those that follow it at the next depth" }),
+  basis: Schema.Literals(bases),
+  name: optional(text("The name of the condition, state, work or obstacle, or the type of the event, step or fault")),
+  object: optional(ObjectRef),
+  says: text("The link in words; the wording may change"),
+  seq: optional(Schema.Int.annotate({ description: "The event of the trace that shows it" }))
+})
+
 const Finding = Schema.Struct({
   property: text("The id of the violated property or statechart"),
   kind: Schema.Literals(["safety", "liveness", "conformance", "crash"]),
@@ -49,6 +59,7 @@ const Finding = Schema.Struct({
   found: Schema.String,
   message: text("The violation in words; the wording may change"),
   source,
+  chain: optional(Schema.Array(Link)),
   steps: Schema.Array(Schema.String),
   runs: Schema.Int.annotate({ description: "The number of runs with this violation" }),
   trace: optional(text("The path of the trace")),

@@ -1,5 +1,6 @@
 /** What every mode returns. `conclude` turns it into the verdict, and each reporter writes it in one format. */
 import type { Broken } from "#properties/harness/engine/check/violation.ts"
+import type { Link } from "#properties/harness/engine/explain/link.ts"
 import type { Verdict } from "#properties/harness/engine/report/outcome.ts"
 import type { ObjectRef } from "#properties/framework/object-ref.ts"
 import type { Property } from "#properties/framework/property.ts"
@@ -63,6 +64,8 @@ export interface Finding {
   /** The violation in words, for people. */
   readonly message: string
   readonly source?: SourceLine | undefined
+  /** What waits for what, down to the step or fault at the root. */
+  readonly chain?: ReadonlyArray<Link> | undefined
   /** The operations and faults that lead to the violation. */
   readonly steps: ReadonlyArray<string>
   /** Further rows for people. */

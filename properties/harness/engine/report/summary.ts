@@ -16,6 +16,7 @@ import {
 } from "#properties/harness/engine/report/report.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import { refText } from "#properties/framework/object-ref.ts"
+import { chainLines } from "#properties/harness/engine/explain/link.ts"
 
 /** A list of no more claims than this names each of them. */
 const named_max = 3
@@ -138,7 +139,12 @@ const confirmationRow = ({ message, on, outcome, seeds, trace }: Confirmation): 
 }
 
 /** The rows below a finding's message and above its steps. */
-export const findingRows = ({ confirmation, details, field, source }: Finding): ReadonlyArray<Fact> => {
+export const findingRows = ({ chain = [], confirmation, details, field, source }: Finding): ReadonlyArray<Fact> => {
   const place = source && [sourceText(source), field ?? []].flat().join("  ")
-  return [...optionalRow("Source", place), ...(confirmation ? [confirmationRow(confirmation)] : []), ...details]
+  return [
+    ...optionalRow("Source", place),
+    ...(confirmation ? [confirmationRow(confirmation)] : []),
+    ...listed("Why", chainLines(chain)),
+    ...details
+  ]
 }

@@ -7,6 +7,7 @@ import { basename, dirname, join, relative, sep } from "node:path"
 import type { Line } from "#model/events.ts"
 import { commandText } from "#properties/harness/engine/report/command-text.ts"
 import { writeTracePage } from "#properties/harness/engine/report/pages.ts"
+import type { Finding } from "#properties/harness/engine/report/report.ts"
 import { generatorTag } from "#properties/harness/engine/pages/html.ts"
 import type { Header } from "#traces/format.ts"
 import type { TraceLink } from "#traces/page-data/campaign.ts"
@@ -36,6 +37,16 @@ export const writePage = (file: string, write: (path: string) => void): string |
   }
 }
 
+/** What a finding gets from the page of its trace. */
+export type Paged = Pick<Finding, "chain" | "page">
+
+/** Like `writePage`, for a `write` that returns the page's chain. */
+export const writePageWithChain = (file: string, write: (path: string) => Paged["chain"]): Paged => {
+  let chain: Paged["chain"]
+  const page = writePage(file, (path) => void (chain = write(path)))
+  return { page, chain }
+}
+
 /** A property or a scenario may be named "index". */
 const pageFileOf = (trace: string): string => {
   const file = trace.replace(/\.ndjson$/, ".html")
@@ -55,7 +66,7 @@ export const traceLink = (out: string, trace: string | undefined, page: string |
 const trace_bytes_max = 128 << 20
 
 /** Writes the page of a trace that this command has written, as private as that is. Never throws. */
-export const writePageBeside = (trace: string): string | undefined => writePage(pageFileOf(trace), (path) => {
+export const writePageBeside = (trace: string): Paged => writePageWithChain(pageFileOf(trace), (path) => {
   const { mode, size } = statSync(trace)
   if (size > trace_bytes_max) {
     throw new Error(`the trace is larger than ${trace_bytes_max >> 20} MiB; \`plimsoll show --html\` writes its page`)
@@ -63,5 +74,6 @@ export const writePageBeside = (trace: string): string | undefined => writePage(
   // Decoding by the schema would take several times as long.
   const [header, ...lines] = readFileSync(trace, "utf8").trimEnd().split("\n").slice(0, -1)
     .map((line): unknown => JSON.parse(line))
-  writeTracePage(path, { header: header as Header, lines: lines as Array<Line>, file: trace }, (mode & 0o044) === 0)
+  const isPrivate = (mode & 0o044) === 0
+  return writeTracePage(path, { header: header as Header, lines: lines as Array<Line>, file: trace }, isPrivate)
 })

@@ -22,6 +22,7 @@ import { idsOf, requestedIn } from "#properties/harness/engine/report/claims.ts"
 import { type OutputDirectory, writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
 import type { Accepted } from "#model/events/steps.ts"
 import { annotatedWaivers } from "#properties/harness/manifests/application/read-waivers.ts"
+import { type Paged, writePageBeside } from "#properties/harness/engine/report/write-pages.ts"
 
 export interface PlayOptions {
   readonly seed?: number | undefined
@@ -30,8 +31,6 @@ export interface PlayOptions {
   readonly properties?: ReadonlyArray<UserProperty> | undefined
   /** Stops the run in progress, which is then undecided. */
   readonly signal?: AbortSignal
-  /** Writes the page of a trace, and returns its path. */
-  readonly writePage?: (trace: string) => string | undefined
   readonly progress?: (done: number, text: string) => void
   /** Plays an input on Kubernetes, and returns the input that replays that run. */
   readonly playOnKubernetes?: ((input: RunInput, checks: Options) => Promise<RunInput>) | undefined
@@ -45,7 +44,7 @@ export interface Played {
   readonly found?: Counterexample
   /** The files of the violation, if they could be written. */
   readonly trace?: string | undefined
-  readonly page?: string | undefined
+  readonly paged?: Paged | undefined
   readonly properties: ReadonlyArray<Property>
   /** The ids of the properties that the user wrote or named. */
   readonly requested: ReadonlySet<string>
@@ -132,7 +131,7 @@ export const playScenario = async (scenario: Scenario, options: PlayOptions): Pr
       const trace = writtenIfPossible(path, () => writeTrace(path, about, input, lines, violation.broken))
       const found = { ...violation, steps: performedSteps(steps, outcome), seed, requires: checks.requires ?? [],
         before: steps.length, isMinimal: true, outcome, trace: path }
-      return { ...played(), found, trace, page: trace && options.writePage?.(trace) }
+      return { ...played(), found, trace, paged: trace === undefined ? undefined : writePageBeside(trace) }
     }
     if (outcome.isStopped) break
   }

@@ -60,7 +60,7 @@ const scenarioFinding = (found: Counterexample, played: Played, scenario: Scenar
   const details = [...finding.details, ["Scenario", `${sourceText(step.source)}  step ${step.number}`] as const]
   if (found.seed !== played.seed)
     details.push(["Seed", `${found.seed}; repeat this run alone with --seed ${found.seed}`])
-  return { ...finding, details, page: played.page }
+  return { ...finding, details, ...played.paged }
 }
 
 /** A run ends at its first violation, so that run says nothing about the other properties. */

@@ -9,7 +9,6 @@ import { playScenario } from "#properties/harness/manifests/run-scenario/play.ts
 import { scenarioReport } from "#properties/harness/manifests/run-scenario/report.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import type { Report } from "#properties/harness/engine/report/report.ts"
-import { writePageBeside } from "#properties/harness/engine/report/write-pages.ts"
 import { withStandIns } from "#properties/harness/manifests/application/secrets.ts"
 import { scenarioDocument } from "#properties/harness/manifests/scenario.ts"
 
@@ -27,7 +26,6 @@ export const runScenario = async (flags: ScenarioFlags, context: ModeContext): P
     out,
     signal: context.signal,
     playOnKubernetes: real?.play,
-    writePage: writePageBeside,
     progress: (done, text) => progress.update(done, text)
   })
   const report = scenarioReport(played, scenario, isVerbose)

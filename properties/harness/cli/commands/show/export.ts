@@ -1,6 +1,7 @@
 /** `show --format`: selects the events as the timeline does, and prints them in another tool's format. */
 import type { Line } from "#model/events.ts"
 import { followInstances } from "#properties/harness/engine/check/live-instances.ts"
+import { explainTrace } from "#properties/harness/engine/explain.ts"
 import { namesIn } from "#properties/harness/engine/report/explanation.ts"
 import { BadInput } from "#properties/harness/engine/report/outcome.ts"
 import type { StoredTrace } from "#properties/harness/engine/mode/stored.ts"
@@ -9,7 +10,6 @@ import { itf } from "#traces/export/itf.ts"
 import { mermaid } from "#traces/export/mermaid.ts"
 import { perfetto } from "#traces/export/perfetto.ts"
 import type { Selection } from "#traces/export/selection.ts"
-import { why as explain } from "#traces/why.ts"
 
 export interface ExportFlags {
   readonly format: "perfetto" | "mermaid" | "itf" | undefined
@@ -27,17 +27,18 @@ const MiB = 1 << 20
 const itfBytes_max = 256 * MiB
 
 /** Throws BadInput if --format comes with another flag that chooses the output. */
-export const checkFormat = ({ format, html, json }: ExportFlags): void => {
+export const checkFormat = ({ format, html, json }: Omit<ExportFlags, "at">): void => {
   if (format === undefined || (!json && html === undefined)) return
   throw new BadInput({
     message: `--format ${format} and ${json ? "--json" : "--html"} each choose the output; give only one of them` })
 }
 
 const select = (
-  { header: { broke, why: title }, lines: all }: Pick<StoredTrace, "header" | "lines">, flags: ExportFlags
+  trace: Pick<StoredTrace, "header" | "lines">, flags: ExportFlags
 ): Selection & { readonly seen: ReadonlyArray<string> } => {
+  const { header: { broke, why: title }, lines: all } = trace
   const { at, chart = "", last } = flags
-  const why = flags.why || flags.format === "mermaid" ? explain(broke, all, at) : undefined
+  const why = flags.why || flags.format === "mermaid" ? explainTrace(trace, at) : undefined
   // --chart and --last make a selection of their own.
   const candidates = why === undefined ? all : !flags.all && chart === "" && last === undefined ? why.relevant
     : [...new Set([...why.lines, ...why.relevant])].sort((a, b) => a.seq - b.seq)
@@ -46,7 +47,7 @@ const select = (
   const violation = at !== undefined || broke === undefined ? undefined
     : { ...describeViolation(broke), message: names.beside(broke.message), isDeadline: broke.obligation !== undefined }
   const mark = at ?? (violation === undefined ? undefined
-    : (violation.isDeadline ? undefined : broke!.seq) ?? (why ?? explain(broke, all)).seq)
+    : (violation.isDeadline ? undefined : broke!.seq) ?? (why ?? explainTrace(trace)).seq)
   return { title, all, names, mark, violation, seen: why?.seen ?? [],
     lines: ofChart.slice(Math.max(0, ofChart.length - (last ?? Infinity))) }
 }

@@ -9,6 +9,11 @@ import { openInput } from "#properties/harness/engine/files/input.ts"
 import { findFiles } from "#properties/harness/engine/files/paths.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 
+export interface Shown extends StoredTrace {
+  /** How the events differ from the file's. */
+  readonly notes?: ReadonlyArray<string>
+}
+
 const bounds: Bounds = { events: 1_000_000, changes: 50_000, endsAtGaps: false }
 
 /** The trace of a run or of a search has its input or its violation in the header, and needs no check. */
@@ -21,15 +26,15 @@ const isOwnTrace = async (file: string): Promise<boolean> => {
   return fileKindOf(head) === "trace" && /^[^\n]*"(?:input|broke)"\s*:/.test(head.trimStart())
 }
 
-const readOwnTrace = async (file: string): Promise<StoredTrace> => {
+const readOwnTrace = async (file: string): Promise<Shown> => {
   const trace = readTrace(file)
   if (trace.header.omittedEvents === undefined) return trace
   const { withEvents } = await import("#properties/harness/engine/mode/input-trace.ts")
-  return withEvents(trace, file)
+  return { ...withEvents(trace, file), notes: ["The file omits its events, so the simulator has computed them."] }
 }
 
 /** For `judge`'s inputs, the header has the first violation that `judge` finds, if any. Rejects with BadInput. */
-export const readShown = async (file: string): Promise<StoredTrace> => {
+export const readShown = async (file: string): Promise<Shown> => {
   if (await isOwnTrace(file)) return readOwnTrace(file)
   const [{ judgeInput }, { firstViolations, readJudgedTraces }] = await Promise.all([
     import("#properties/harness/judge/check.ts"), import("#properties/harness/judge/judged-traces.ts")])
@@ -41,5 +46,6 @@ export const readShown = async (file: string): Promise<StoredTrace> => {
   }
   let shown: StoredTrace | undefined
   await readJudgedTraces(judgement, firstViolations(judged).slice(0, 1), bounds, (trace) => { shown = trace })
-  return shown!
+  const isPart = shown!.lines.length < judged.lines
+  return { ...shown!, notes: isPart ? [`Only a part of the file was read: ${shown!.header.why}.`] : [] }
 }

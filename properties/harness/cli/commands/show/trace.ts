@@ -1,4 +1,4 @@
-/** Prints a trace as a timeline: all of it, or the events that led to its violation. */
+/** Runs `show`, and prints a trace as a timeline: all of it, or the explanation of a violation or an object. */
 import type { Line } from "#model/events.ts"
 import { explanationText, namesIn } from "#properties/harness/engine/report/explanation.ts"
 import { atLeast } from "#properties/harness/cli/commands/flags.ts"
@@ -12,13 +12,21 @@ import { describeViolation, violationText } from "#properties/harness/engine/rep
 import { withoutSecretValues } from "#properties/harness/engine/report/secret-values.ts"
 import type { Names } from "#traces/names.ts"
 import { rows } from "#traces/timeline.ts"
-import { type Why, why as explain } from "#traces/why.ts"
+import { uidNamed } from "#properties/harness/cli/commands/show/object.ts"
+import { explainObject, explainTrace, type Explanation } from "#properties/harness/engine/explain.ts"
+import { chainLines } from "#properties/harness/engine/explain/link.ts"
+import { defaultMoment, momentOf } from "#properties/harness/engine/explain/moment.ts"
+import { stepsIn, timedStepText } from "#properties/harness/engine/explain/steps.ts"
 
 export interface ShowFlags {
   readonly file: string
   readonly why: boolean
   readonly all: boolean
-  readonly at: number | undefined
+  readonly at: string | undefined
+  readonly object?: string | undefined
+  readonly command?: ReadonlyArray<string>
+  readonly serve?: boolean
+  readonly view?: string | undefined
   readonly chart: string | undefined
   readonly last: number | undefined
   readonly html: string | undefined
@@ -37,36 +45,67 @@ const heading = ({ header: { broke, bug, simulator, version, why }, lines }: Sto
 ]
 
 /** Both selections of an explanation together, in the order of the trace. */
-const allEventsOf = ({ lines, relevant }: Why): ReadonlyArray<Line> =>
+const allEventsOf = ({ lines, relevant }: Explanation): ReadonlyArray<Line> =>
   [...new Set([...lines, ...relevant])].sort((a, b) => a.seq - b.seq)
+
+const steps_max = 12
+
+/** The chain, and the last steps up to the event `until` with the numbers that `replay --omit` takes. */
+const causesText = ({ chain }: Explanation, lines: ReadonlyArray<Line>, until: number): ReadonlyArray<string> => {
+  const steps = stepsIn(lines).filter(({ seq }) => seq <= until)
+    .map((line, index) => `${String(index + 1).padStart(2)}. ${timedStepText(line)}`)
+  return [
+    ...chain.length === 0 ? [] : [row("Why", ...chainLines(chain)), ""],
+    ...steps.length === 0 ? [] : [row("Steps", ...steps.slice(-steps_max)), ""]
+  ]
+}
+
+const checkCombination = (flags: ShowFlags): void => {
+  const { command = [], serve, view } = flags
+  const refuse = (given: string, ...others: ReadonlyArray<keyof ShowFlags>): void => {
+    const other = others.find((name) => flags[name] !== undefined && flags[name] !== false)
+    if (other !== undefined) throw new BadInput({ message: `${given} cannot be combined with --${other}` })
+  }
+  const ofTimeline = ["why", "all", "object", "chart", "last", "format", "html"] as const
+  if (command.length > 0) refuse(`the command ${command[0]}`, ...ofTimeline, "serve", "json")
+  else if (serve) refuse("--serve", ...ofTimeline)
+  else if (view !== undefined) throw new BadInput({ message: "--view needs --serve, or a command after --" })
+  if (flags.object !== undefined) refuse("--object", "format", "html")
+}
 
 /** Resolves to the exit code. */
 export const show = async (flags: ShowFlags): Promise<number> => {
-  const { all, at, chart = "", file, html, json, last, why } = flags
+  const { all, chart = "", command = [], file, html, json, last, object, view, why } = flags
+  checkCombination(flags)
   checkFormat(flags)
   atLeast("last", last, 0)
   if (html !== undefined && (chart !== "" || last !== undefined)) {
     throw new BadInput({ message: "--html takes no --chart or --last: the page has filters of its own" })
   }
   const stored = await readShown(file)
-  if (at !== undefined && stored.lines[at] === undefined) {
-    throw new BadInput({ message: `--at ${at}: the trace has ${stored.lines.length} events, numbered from 0` })
+  const moment = flags.at === undefined ? defaultMoment(stored) : momentOf(flags.at, stored)
+  if (flags.serve || command.length > 0) {
+    const { showCluster } = await import("#properties/harness/cli/commands/show/cluster.ts")
+    return showCluster(stored, moment, { command, json, view }, stored.notes ?? [])
   }
+  const at = flags.at === undefined || flags.at === "violation" ? undefined : moment.seq
   if (html !== undefined) return showPage({ ...stored, file, at }, html, json)
   const trace = withoutSecretValues(stored)
   const { header } = trace
-  if (flags.format !== undefined) return showAs(trace, flags)
-  const explained = why ? explain(header.broke, trace.lines, at) : undefined
+  if (flags.format !== undefined) return showAs(trace, { ...flags, at })
+  let explained: Explanation | undefined
+  if (object !== undefined) explained = explainObject(trace, uidNamed(object, trace.lines, moment.seq), moment)
+  else if (why) explained = explainTrace(trace, at)
   const { actors = [], seen = [], seq = at ?? header.broke?.seq ?? trace.lines.length - 1 } = explained ?? {}
   const filtered = (lines: ReadonlyArray<Line>): ReadonlyArray<Line> =>
     last === 0 ? [] : lines.filter((line) => line.chart.startsWith(chart)).slice(-(last ?? Infinity))
   if (json) {
     console.log(JSON.stringify({ header, at: seq, lines: filtered(explained?.lines ?? trace.lines), actors, seen,
-      ...explained === undefined ? {} : { relevant: explained.relevant } }))
+      ...explained === undefined ? {} : { relevant: explained.relevant, chain: explained.chain } }))
     return 0
   }
   const names = namesIn(trace.lines)
-  const mark = header.broke === undefined && at === undefined ? undefined : seq
+  const mark = object !== undefined || (header.broke ?? at) === undefined ? undefined : seq
   if (explained === undefined) {
     console.log([...heading(trace, names), ...rows(filtered(trace.lines), mark)].join("\n"))
     return 0
@@ -75,13 +114,15 @@ export const show = async (flags: ShowFlags): Promise<number> => {
   // --chart and --last make a selection of their own.
   const printedEvents = all || chart !== "" || last !== undefined ? allEvents : explained.relevant
   const omitted = allEvents.length - printedEvents.length
-  const isDeadline = at === undefined && header.broke?.obligation !== undefined
+  const isDeadline = (at ?? object) === undefined && header.broke?.obligation !== undefined
   const hasLater = printedEvents.some((line) => line.seq > seq && actors.includes(line.actor))
   console.log([
-    ...heading(trace, names),
+    ...object === undefined ? heading(trace, names)
+      : [row("Moment", `${(moment.at_ms / 1000).toFixed(3)} s, after event ${moment.seq}`)],
+    ...causesText(explained, trace.lines, moment.seq),
     ...!isDeadline ? [] : [`Event ${seq} (✗) started the deadline.` +
       (hasLater ? ` The later events show what ${actors.join(", ")} did since.` : ""), ""],
-    ...isDeadline || (at ?? header.broke?.seq ?? trace.lines.length - 1) === seq ? []
+    ...isDeadline || mark === undefined || (at ?? header.broke?.seq ?? trace.lines.length - 1) === seq ? []
       : [`The violation was found at the end of the run. Event ${seq} (✗) is ${
         explained.refused === undefined ? "the last change of its object" : "the first refused attempt"}.`, ""],
     ...explanationText(explained, printedEvents, mark, names),

@@ -115,7 +115,7 @@ export const counterexampleOf = async (
     lines: recording.lines,
     isMinimal,
     trace,
-    page: trace && writePageBeside(trace),
+    ...(trace !== undefined && writePageBeside(trace)),
     note: repeats ? undefined : whyNotRepeated(recording, campaign)
   }
 }

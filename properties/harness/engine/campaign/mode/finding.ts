@@ -1,14 +1,14 @@
 /** Describes a shrunk failure of a campaign as a finding. */
 import type { Line } from "#model/events.ts"
 import { type Failed, nameOf } from "#properties/harness/engine/campaign/tally.ts"
-import type { Broken } from "#properties/harness/engine/check/violation.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
+import { explainTrace } from "#properties/harness/engine/explain.ts"
+import { stepsIn, timedStepText } from "#properties/harness/engine/explain/steps.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { commandText } from "#properties/harness/engine/report/command-text.ts"
 import { explanationText, namesIn } from "#properties/harness/engine/report/explanation.ts"
 import { type Finding, findingOf, optionalRow } from "#properties/harness/engine/report/report.ts"
 import type { Names } from "#traces/names.ts"
-import { why } from "#traces/why.ts"
 
 export interface Size {
   readonly operations: number
@@ -30,6 +30,7 @@ export interface Counterexample extends Omit<Failed, "input"> {
   /** Undefined if the file could not be written. */
   readonly trace: string | undefined
   readonly page?: string | undefined
+  readonly chain?: Finding["chain"]
   /** Empty if the trace has the input only. */
   readonly lines: ReadonlyArray<Line>
   readonly note?: string | undefined
@@ -37,26 +38,10 @@ export interface Counterexample extends Omit<Failed, "input"> {
   readonly properties?: string | undefined
 }
 
-const value_max = 40
-
-const stepText = (at_ms: number, source: string, step: { readonly type: string }): string => {
-  const fields = Object.entries<unknown>(step).filter(([key]) => !["type", "id", "at_ms", "upon"].includes(key))
-  const texts = fields.map(([key, value]) => {
-    const text = typeof value === "string" ? value : JSON.stringify(value)
-    return `${key} ${text.length > value_max ? "…" : text}`
-  })
-  return `${(at_ms / 1000).toFixed(3).padStart(7)} s  ${source}  ${step.type}  ${texts.join(", ")}`.trimEnd()
-}
-
-const stepsOf = (lines: ReadonlyArray<Line>): ReadonlyArray<string> =>
-  lines.flatMap(({ at_ms, event }) => {
-    if (event.type === "operation.invoked") return [stepText(at_ms, "user ", event.operation)]
-    return event.type === "fault.injected" ? [stepText(at_ms, "fault", event.fault)] : []
-  })
-
-const eventsOf = (broken: Broken, lines: ReadonlyArray<Line>, names: Names): ReadonlyArray<string> => {
+const eventsOf = ({ broken, chain = [], lines }: Counterexample, names: Names): ReadonlyArray<string> => {
   if (lines.length === 0) return []
-  const explained = why({ ...broken, ...(broken.line && { seq: broken.line.seq }) }, lines)
+  const broke = { ...broken, ...(broken.line && { seq: broken.line.seq }) }
+  const explained = explainTrace({ header: { broke }, lines }, undefined, chain)
   const isDeadline = broken.obligation !== undefined
   return [
     isDeadline
@@ -78,13 +63,14 @@ export const campaignFinding = (found: Counterexample): Finding => {
     runs: count,
     trace,
     page,
+    chain: found.chain,
     details: [
       ["Run", `${nameOf(found)} of seed ${seed}${others}`],
       ["Shrunk", `${shrunk("operations")}, ${shrunk("faults")}, task-order ${shrunk("choices")}${caveat}`],
       ...optionalRow("Note", note)
     ],
-    steps: stepsOf(lines),
-    events: eventsOf(broken, lines, names),
+    steps: stepsIn(lines).map(timedStepText),
+    events: eventsOf(found, names),
     replay: trace && commandText(["replay", trace], { properties, to: lines.length === 0 ? trace : undefined })
   }
 }

@@ -38,9 +38,12 @@ const workloadPart = (resource: string, workload: Unchecked): Part => {
   const { spec = {}, status = {} } = workload
   const name = `${resource.slice(0, -1)}/${nameOf(workload)}`
   if (resource === "jobs") {
-    const end = ["Complete", "Failed"].find((type) => conditionOf(workload, type)?.status === "True")
-    return { kind: "workload", name, health: end === "Failed" ? "bad" : "good",
-      status: joined(end ?? `${status.active ?? 0} active`, `${status.succeeded ?? 0} succeeded`) }
+    const end = ["Complete", "Failed", "FailureTarget"].find((type) => conditionOf(workload, type)?.status === "True")
+    const terminating = status.terminating > 0 && `${status.terminating} terminating`
+    const isWorking = end === "Complete" || (status.ready ?? status.active) > 0
+    const health = end?.startsWith("Fail") === true ? "bad" : isWorking ? "good" : "warn"
+    return { kind: "workload", name, health,
+      status: joined(end ?? `${status.active ?? 0} active`, terminating, `${status.succeeded ?? 0} succeeded`) }
   }
   const ready = Number(status.readyReplicas ?? status.numberReady ?? 0)
   const desired = Number(spec.replicas ?? status.desiredNumberScheduled ?? 0)

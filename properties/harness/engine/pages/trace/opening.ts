@@ -79,9 +79,13 @@ export const openingOf = (
     marked, row: focus === undefined ? Math.max(0, rows.length - 1) : rowOf(focus.seq),
     tab: at === undefined ? "cluster" : "event", objects,
     actors: explained?.actors ?? [], key: rowsOf(explained?.relevant),
+    repeats: Object.fromEntries([...explained?.repeats ?? []].map(([seq, count]) => [rowOf(seq), count])),
     past: rowsOf(explained && [...explained.lines, ...explained.relevant])
   }
-  if (broke === undefined) return { opening, deadlines: [] }
+  if (broke === undefined) {
+    const atEnd = { ...opening, marked: -1, row: Math.max(0, rows.length - 1) }
+    return { opening: at === undefined ? atEnd : opening, deadlines: [] }
+  }
   const violation = violationOf(broke, followed, rows[marked]?.isRejected ?? false)
   if (at !== undefined || explained === undefined || focus === undefined) return { opening, violation, deadlines: [] }
   const tab = tabOf(broke, focus, objects.length > 0)

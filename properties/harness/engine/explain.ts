@@ -1,0 +1,42 @@
+/** Explains a trace's violation, or one of its events or objects: the chain, the key events, and the caches. */
+import { seenBy } from "#properties/harness/engine/explain/caches.ts"
+import type { Link } from "#properties/harness/engine/explain/link.ts"
+import type { Moment, Timeline } from "#properties/harness/engine/explain/moment.ts"
+import { chainOfObject, chainOfTrace } from "#properties/harness/engine/explain/subjects.ts"
+import { type Cited, type Why, why } from "#traces/why.ts"
+
+export interface Explanation extends Why {
+  readonly chain: ReadonlyArray<Link>
+  /** One sentence for each informer cache that matters. */
+  readonly seen: ReadonlyArray<string>
+}
+
+const citedBy = (chain: ReadonlyArray<Link>): Cited => ({
+  seqs: chain.flatMap(({ seq }) => seq ?? []),
+  uids: chain.flatMap(({ object }) => object?.uid ?? [])
+})
+
+const completed = (events: Why, chain: ReadonlyArray<Link>, lines: Timeline["lines"]): Explanation => {
+  const { resources, until } = events.caches
+  return { ...events, chain, seen: seenBy(events.actors, lines.slice(0, until + 1), resources) }
+}
+
+/** The events are selected as if the chain's first object had violated liveness at the end of `lines`. */
+const aboutFirstObject = (chain: ReadonlyArray<Link>, lines: Timeline["lines"]): Explanation => {
+  const stuck = { kind: "liveness", property: "", message: chain[0]?.object?.uid ?? "" } as const
+  return completed(why(stuck, lines, undefined, citedBy(chain)), chain, lines)
+}
+
+/** Explains the event `at`, or else the violation, or else what is stuck at the end. */
+export const explainTrace = (
+  trace: Timeline,
+  at?: number,
+  chain: ReadonlyArray<Link> = at === undefined ? chainOfTrace(trace) : []
+): Explanation => {
+  const { header, lines } = trace
+  if (header.broke === undefined && chain.length > 0) return aboutFirstObject(chain, lines)
+  return completed(why(header.broke, lines, at, citedBy(chain)), chain, lines)
+}
+
+export const explainObject = ({ lines }: Timeline, uid: string, moment: Moment): Explanation =>
+  aboutFirstObject(chainOfObject(uid, lines, moment), lines.slice(0, moment.seq + 1))

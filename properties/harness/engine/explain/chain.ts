@@ -1,0 +1,166 @@
+/**
+ * The chain of what waits for what, from an object down to the steps and faults at its root. It is for display: no
+ * verdict depends on it.
+ */
+import { controllerOf } from "#model/controller.ts"
+import { objectText } from "#model/difference.ts"
+import type { Line } from "#model/events.ts"
+import { type ApiObject, isKind } from "#model/kinds.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { isOver, isReady } from "#model/pod/phase.ts"
+import { objectWithUid } from "#properties/framework/event-objects.ts"
+import { groupBy } from "#properties/framework/group-by.ts"
+import { refOf } from "#properties/framework/object-ref.ts"
+import type { Step } from "#properties/framework/obstacles.ts"
+import { holdersOf, isSelecting, lackOf, partsOf } from "#properties/harness/engine/explain/goals.ts"
+import type { Link, Reason } from "#properties/harness/engine/explain/link.ts"
+import { obstacleReasons } from "#properties/harness/engine/explain/obstacle-reasons.ts"
+import { lastSpecChange, ownReasons, removal } from "#properties/harness/engine/explain/own-reasons.ts"
+import type { Past } from "#properties/harness/engine/explain/past.ts"
+import { faultsOn, rootReason } from "#properties/harness/engine/explain/roots.ts"
+import { dueWork, postponements } from "#properties/harness/engine/explain/rule-reasons.ts"
+
+const branches_max = 3
+const objects_max = 12
+/** From a CronJob or a Deployment to a pod, and one more for an operator above them. */
+const owners_max = 3
+
+const nextStepOf = (pod: Pod): Step | undefined => {
+  if (!pod.spec.nodeName) return pod.metadata.deletionTimestamp === undefined ? "scheduling" : undefined
+  if (pod.metadata.deletionTimestamp !== undefined) return "removal"
+  return isOver(pod) || isReady(pod) ? undefined : "start"
+}
+
+const machineOf = (object: ApiObject): string | undefined => {
+  if (isKind(object, "Node")) return object.metadata.name
+  return isKind(object, "Pod") && !isOver(object) ? object.spec.nodeName : undefined
+}
+
+const placeText = (object: ApiObject): string =>
+  isKind(object, "Pod") && object.spec.nodeName ? ` on ${object.spec.nodeName}` : ""
+
+export class Chain {
+  readonly links: Array<Link> = []
+  readonly #past: Past
+  readonly #explained = new Set<string>()
+
+  constructor(past: Past) {
+    this.#past = past
+  }
+
+  /** Adds the links of an object, which may have been deleted. Without a step or a fault, its last spec is the root. */
+  explain(object: ApiObject): void {
+    if (this.#explained.has(object.metadata.uid)) return
+    if (!this.#past.objects.includes(object)) {
+      this.links.push({
+        depth: 0,
+        basis: "goal",
+        object: refOf(object),
+        says: `${objectText(object)} no longer exists.`
+      })
+      return this.#addWithRoots(removal(object, this.#past), object)
+    }
+    const first = this.links.length
+    this.#visit(object, 0, 0)
+    const hasRoot = this.links.slice(first).some(({ basis }) => basis === "step" || basis === "fault")
+    if (!hasRoot) this.#addWithRoots(lastSpecChange(object, this.#past), object)
+  }
+
+  /** For an object that is at its goal: the change that gave it its spec, unless that was its creation. */
+  addLastUpdate(object: ApiObject): void {
+    this.#addWithRoots(
+      lastSpecChange(object, this.#past).filter(({ name }) => name === "object.updated"),
+      object
+    )
+  }
+
+  /** True if the object or one of its parts lacks something. A status may lag behind the parts, and behind a fault. */
+  isWaiting(object: ApiObject, levels = owners_max): boolean {
+    if (lackOf(object, this.#past) !== undefined || this.#faultsOf(object).length > 0) return true
+    return levels > 0 && partsOf(object, this.#past).some((part) => this.isWaiting(part, levels - 1))
+  }
+
+  #faultsOf(object: ApiObject): ReadonlyArray<Line> {
+    const machine = machineOf(object)
+    return machine ? faultsOn(machine, this.#past.faults) : []
+  }
+
+  #reasonsOf(object: ApiObject): ReadonlyArray<Reason> {
+    const past = this.#past
+    const work = dueWork(object, past)
+    if (lackOf(object, past) === undefined) return work
+    const step = isKind(object, "Pod") ? nextStepOf(object) : undefined
+    const reasons = [
+      ...ownReasons(object, past),
+      ...(work.length > 0 ? work : postponements(object, past)),
+      ...(step === undefined ? [] : obstacleReasons(step, object, past))
+    ]
+    return [...new Map(reasons.map((reason) => [reason.says, reason])).values()]
+  }
+
+  /** For an object whose own fields show no lack. */
+  #stateText(object: ApiObject, isWaiting: boolean): string {
+    if (this.#faultsOf(object).length > 0) return "has a fault on its machine, which its status does not show"
+    if (isWaiting) return "shows no problem in its own status"
+    const owner = this.#explainedOwnerOf(object)
+    if (owner === undefined) return "waits for nothing that Plimsoll knows of"
+    return `stays: its owner ${objectText(owner)} waits too, as shown above`
+  }
+
+  #explainedOwnerOf(object: ApiObject, levels = owners_max): ApiObject | undefined {
+    const owner = objectWithUid(this.#past.history.now, controllerOf(object)?.uid ?? "")
+    if (owner === undefined || levels === 0) return undefined
+    return this.#explained.has(owner.metadata.uid) ? owner : this.#explainedOwnerOf(owner, levels - 1)
+  }
+
+  /** `similar` counts the other objects that this one stands for. */
+  #visit(object: ApiObject, depth: number, similar: number): void {
+    const past = this.#past
+    const add = (basis: Link["basis"], says: string): void =>
+      void this.links.push({ depth, basis, object: refOf(object), says })
+    if (this.#explained.has(object.metadata.uid)) return add("goal", `${objectText(object)} is explained above.`)
+    this.#explained.add(object.metadata.uid)
+
+    const reasons = this.#reasonsOf(object)
+    const awaited = new Set([
+      ...reasons.flatMap(({ waitsFor = [] }) => waitsFor),
+      ...holdersOf(object, past),
+      ...partsOf(object, past).filter((part) => this.isWaiting(part))
+    ])
+    const awaitsNode = [...awaited].some((other) => isKind(other, "Node"))
+    const roots = [...reasons.flatMap((reason) => reason.roots ?? []), ...(awaitsNode ? [] : this.#faultsOf(object))]
+    const hasLinks = reasons.length + awaited.size + roots.length > 0
+    const lack = lackOf(object, past)
+    const others = similar === 0 ? "" : ` (and ${similar} more)`
+    add("goal", `${objectText(object)}${placeText(object)}${others} ${lack ?? this.#stateText(object, hasLinks)}.`)
+    this.#addReasons(reasons, object, depth)
+    if (lack !== undefined && !hasLinks && !isSelecting(object, past)) add("unknown", "No further link is known.")
+    this.#addRoots(roots, depth + 1)
+
+    const groups = [...groupBy(awaited, (other) => `${other.kind} ${lackOf(other, past)}`).values()]
+    const followed = this.#explained.size < objects_max ? groups.slice(0, branches_max) : []
+    const omitted = groups.slice(followed.length).flat()
+    if (omitted.length > 0)
+      add("unknown", `The chain leaves out ${omitted.length} more, such as ${objectText(omitted[0]!)}.`)
+    for (const group of followed) this.#visit(group[0]!, depth + 1, group.length - 1)
+  }
+
+  #addReasons(reasons: ReadonlyArray<Reason>, object: ApiObject, depth: number): void {
+    for (const { basis, name, says, seq } of reasons)
+      this.links.push({ depth, basis, name, object: refOf(object), says, seq })
+  }
+
+  #addRoots(roots: ReadonlyArray<Line>, depth: number): void {
+    const reasons = roots.map((root) => rootReason(root, this.#past.lines))
+    for (const reason of new Map(reasons.map((root) => [root.seq, root])).values())
+      this.links.push({ depth, ...reason })
+  }
+
+  #addWithRoots(reasons: ReadonlyArray<Reason>, object: ApiObject): void {
+    this.#addReasons(reasons, object, 0)
+    this.#addRoots(
+      reasons.flatMap(({ roots = [] }) => roots),
+      1
+    )
+  }
+}

@@ -1,0 +1,191 @@
+/** What an object lacks, and the objects other than its dependents that decide that. */
+import { isSelected } from "#model/controller.ts"
+import { maxUnavailableOf } from "#model/controllers/deployment.ts"
+import { isRolling, surgeOf } from "#model/controllers/deployment/sets.ts"
+import { nextTime_ms } from "#model/controllers/cron-job/writes.ts"
+import { isUsedBy } from "#model/controllers/volume-protection.ts"
+import { type ApiObject, isKind, type Objects, type Resource } from "#model/kinds.ts"
+import { hasCondition } from "#model/objects/conditions.ts"
+import type { LabelSelector } from "#model/objects/metadata.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { millisOf, timeOf } from "#model/objects/time.ts"
+import { isOver, isReady } from "#model/pod/phase.ts"
+import type { Past } from "#properties/harness/engine/explain/past.ts"
+
+interface Goal<T> {
+  /** Completes a sentence about the object. Undefined if it is at its goal. */
+  readonly lacks: (object: T, past: Past) => string | undefined
+  readonly dependsOn?: (object: T, past: Past) => ReadonlyArray<ApiObject>
+}
+
+interface Replicas {
+  readonly desired: number
+  readonly total: number | undefined
+  readonly available: number | undefined
+  readonly updated: number | undefined
+}
+
+const lackOfReplicas = ({ available = 0, desired, total = 0, updated = 0 }: Replicas): string | undefined => {
+  if ([total, available, updated].every((count) => count === desired)) return undefined
+  const outdated = total > updated ? `, ${total - updated} outdated` : ""
+  return `wants ${desired} ${desired === 1 ? "pod" : "pods"} and has ${total} (${available} available${outdated})`
+}
+
+const replicasOf = ({ spec, status }: Objects["deployments" | "statefulsets"]): Replicas => ({
+  desired: spec.replicas,
+  total: status.replicas,
+  available: status.availableReplicas,
+  updated: status.updatedReplicas
+})
+
+const ofReplicaSet: Goal<Objects["replicasets" | "replicationcontrollers"]> = {
+  lacks: ({ spec, status: { availableReplicas, replicas } }) =>
+    lackOfReplicas({ desired: spec.replicas, total: replicas, available: availableReplicas, updated: replicas })
+}
+
+const podsSelectedBy = (
+  selector: LabelSelector | undefined,
+  { metadata }: ApiObject,
+  past: Past
+): ReadonlyArray<Pod> => {
+  if (selector === undefined) return []
+  const pods = past.history.now.pods.by("namespace", metadata.namespace ?? "")
+  return pods.filter((pod) => isSelected(selector, pod) && !isOver(pod))
+}
+
+const backendsOf = (service: Objects["services"], past: Past): ReadonlyArray<Pod> =>
+  podsSelectedBy(service.spec.selector && { matchLabels: service.spec.selector }, service, past)
+
+const goals: { readonly [R in Resource]?: Goal<Objects[R]> } = {
+  pods: {
+    lacks: (pod) => {
+      const { spec, status } = pod
+      if (isOver(pod)) return status.phase === "Failed" ? "has failed" : undefined
+      if (!spec.nodeName) return "has no node"
+      if (status.phase === "Pending") return "has not started"
+      if (!isReady(pod)) return "is not ready"
+      return spec.restartPolicy === "Always" ? undefined : "is still running"
+    }
+  },
+  nodes: {
+    lacks: ({ spec, status }) => {
+      if (!hasCondition(status, "Ready")) return "is not Ready"
+      return spec.unschedulable === true ? "is cordoned" : undefined
+    }
+  },
+  replicasets: ofReplicaSet,
+  replicationcontrollers: ofReplicaSet,
+  statefulsets: { lacks: (set) => lackOfReplicas(replicasOf(set)) },
+  deployments: {
+    lacks: (deployment) => {
+      const replicas = replicasOf(deployment)
+      const lack = lackOfReplicas(replicas)
+      if (lack === undefined || !isRolling(deployment) || replicas.updated === replicas.total) return lack
+      return `${lack}, with maxSurge ${surgeOf(deployment)} and maxUnavailable ${maxUnavailableOf(deployment)}`
+    }
+  },
+  daemonsets: {
+    lacks: ({ status }) =>
+      lackOfReplicas({
+        desired: status.desiredNumberScheduled,
+        total: status.currentNumberScheduled,
+        available: status.numberAvailable,
+        updated: status.updatedNumberScheduled
+      })
+  },
+  jobs: {
+    lacks: ({ status }) => {
+      if (hasCondition(status, "Complete")) return undefined
+      return hasCondition(status, "Failed") ? "has failed" : "is active"
+    }
+  },
+  cronjobs: {
+    lacks: (cronJob, { history }) => {
+      const due_ms = nextTime_ms(
+        cronJob,
+        millisOf(cronJob.status.lastScheduleTime ?? cronJob.metadata.creationTimestamp)
+      )
+      return due_ms <= history.epoch_ms + history.at_ms
+        ? `has started no Job for ${timeOf(due_ms)} or later`
+        : undefined
+    }
+  },
+  persistentvolumeclaims: {
+    lacks: ({ spec, status }) =>
+      status.phase === "Bound" ? undefined : `is ${status.phase}, with the class ${spec.storageClassName || "(none)"}`
+  },
+  volumeattachments: {
+    lacks: ({ spec, status }) => (status?.attached === true ? undefined : `is not attached to ${spec.nodeName}`)
+  },
+  poddisruptionbudgets: {
+    lacks: ({ spec: { maxUnavailable, minAvailable }, status }) => {
+      if ((status.disruptionsAllowed ?? 0) > 0) return undefined
+      const limit = minAvailable === undefined ? `maxUnavailable ${maxUnavailable}` : `minAvailable ${minAvailable}`
+      const healthy = `${status.currentHealthy} of ${status.expectedPods} pods are healthy`
+      return `allows no disruption: ${healthy}, and ${limit} requires ${status.desiredHealthy}`
+    },
+    dependsOn: (budget, past) => podsSelectedBy(budget.spec.selector, budget, past)
+  },
+  services: {
+    lacks: (service, past) => {
+      const pods = backendsOf(service, past)
+      if (service.spec.selector === undefined || pods.some(isReady)) return undefined
+      return pods.length > 0
+        ? "selects no ready pod"
+        : `selects no unfinished pod with ${JSON.stringify(service.spec.selector)}`
+    },
+    dependsOn: backendsOf
+  }
+}
+
+const goalOf = (object: ApiObject, past: Past): Goal<ApiObject> | undefined =>
+  goals[past.resourceOf(object)!] as Goal<ApiObject> | undefined
+
+/** True for a kind that only selects pods. If those lack nothing, its own spec is the cause. */
+export const isSelecting = (object: ApiObject, past: Past): boolean => goalOf(object, past)?.dependsOn !== undefined
+
+interface Condition {
+  readonly type: string
+  readonly status: string
+  readonly reason?: string
+  readonly message?: string
+}
+
+/** By type: the status with which a condition reports a problem. */
+const problemStatus: Readonly<Record<string, string>> = {
+  Ready: "False",
+  ScalingActive: "False",
+  AbleToScale: "False",
+  DisruptionTarget: "True",
+  FailureTarget: "True",
+  Stalled: "True"
+}
+
+export const problemConditions = (object: ApiObject): ReadonlyArray<Condition> => {
+  const conditions = (object as { readonly status?: { readonly conditions?: unknown } }).status?.conditions
+  if (!Array.isArray(conditions)) return []
+  return conditions.filter((condition) => condition?.status && problemStatus[condition.type] === condition.status)
+}
+
+/** A kind without an entry, such as a custom one, is judged by its conditions. */
+export const lackOf = (object: ApiObject, past: Past): string | undefined => {
+  if (object.metadata.deletionTimestamp !== undefined) return "is terminating"
+  const goal = goalOf(object, past)
+  if (goal !== undefined) return goal.lacks(object, past)
+  return problemConditions(object).length > 0 ? "reports a problem" : undefined
+}
+
+/** The objects that must be gone before a terminating one is. */
+export const holdersOf = (object: ApiObject, past: Past): ReadonlyArray<ApiObject> => {
+  const { deletionTimestamp, finalizers = [], name, namespace = "" } = object.metadata
+  if (deletionTimestamp === undefined) return []
+  if (isKind(object, "Namespace")) return past.objects.filter(({ metadata }) => metadata.namespace === name)
+  if (isKind(object, "PersistentVolumeClaim")) {
+    return past.history.now.pods.all().filter((pod) => isUsedBy(namespace, name, pod))
+  }
+  return finalizers.includes("foregroundDeletion") ? past.dependentsOf(object) : []
+}
+
+/** The objects whose state decides whether this one reaches its goal. */
+export const partsOf = (object: ApiObject, past: Past): ReadonlyArray<ApiObject> =>
+  goalOf(object, past)?.dependsOn?.(object, past) ?? past.dependentsOf(object)

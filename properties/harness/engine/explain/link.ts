@@ -1,0 +1,47 @@
+/** The links of a chain of what waits for what, and their text. */
+import type { Line } from "#model/events.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import type { ObjectRef } from "#properties/framework/object-ref.ts"
+
+/**
+ * Where a link comes from:
+ * - goal: what an object lacks. The links that follow at the same depth are its reasons;
+ * - rule: an unmet condition, or the state of a decision chart; work: what a component owes;
+ * - obstacle: an entry of the table of obstacles; status: what the object itself reports;
+ * - event: an attempt or a write in the trace; step, fault: the root;
+ * - unknown: no further link is known.
+ */
+export const bases = ["goal", "rule", "work", "obstacle", "status", "event", "step", "fault", "unknown"] as const
+
+export interface Link {
+  /** An object waits for those that follow it at the next depth. */
+  readonly depth: number
+  readonly basis: (typeof bases)[number]
+  /** The name of the condition, state, work or obstacle, or the type of the event, step or fault. */
+  readonly name?: string | undefined
+  readonly object?: ObjectRef | undefined
+  readonly says: string
+  /** The event that shows it. */
+  readonly seq?: number | undefined
+}
+
+/** Why an object is not at its goal. */
+export interface Reason extends Omit<Link, "depth" | "object"> {
+  readonly waitsFor?: ReadonlyArray<ApiObject>
+  /** The events of the steps and faults behind it. */
+  readonly roots?: ReadonlyArray<Line>
+}
+
+export const secondsText = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
+
+export const whenText = ({ at_ms, seq }: Line): string => `${secondsText(at_ms)} (event ${seq})`
+
+const headings: ReadonlySet<Link["basis"]> = new Set(["goal", "step", "fault"])
+
+export const isHeading = ({ basis }: Link): boolean => headings.has(basis)
+
+export const chainLines = (chain: ReadonlyArray<Link>): ReadonlyArray<string> =>
+  chain.map((link) => {
+    if (link.depth === 0) return link.says
+    return `${"  ".repeat(link.depth - 1)}${isHeading(link) ? "└" : " "} ${link.says}`
+  })

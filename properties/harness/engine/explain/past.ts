@@ -1,0 +1,116 @@
+/** A trace up to one moment, as the components' specifications see it. */
+import type { Line } from "#model/events.ts"
+import type { ApiObject, Resource } from "#model/kinds.ts"
+import { properties } from "#properties/all.ts"
+import { History, isChange } from "#properties/framework/history.ts"
+import { resourcesIn } from "#properties/framework/history/store.ts"
+import { obstacles } from "#properties/framework/obstacles.ts"
+import type { AnyComponent } from "#properties/framework/specification/component.ts"
+import { type Verdict, type Watch, watchOf } from "#properties/framework/specification/watch.ts"
+import { leftOutBy } from "#properties/harness/engine/check/left-out.ts"
+import { epochOf_ms, type Moment } from "#properties/harness/engine/explain/moment.ts"
+
+/** A write that the rules do not allow in its writer's view. */
+export interface WrongWrite {
+  readonly component: AnyComponent
+  readonly verdict: Verdict
+  readonly line: Line
+}
+
+const batch_events = 256
+
+/** The specified components that the trace shows. A recording has only commits, and only of some resources. */
+const componentsIn = (lines: ReadonlyArray<Line>): ReadonlySet<AnyComponent> => {
+  const first = lines[0]?.event
+  const resources = new Set(lines.flatMap(({ event }) => (isChange(event) ? event.resource : [])))
+  const leftOut = first?.type === "run.started" ? leftOutBy(first) : undefined
+  const components = new Set<AnyComponent>()
+  for (const property of properties) {
+    const specified = property.specified as AnyComponent | undefined
+    if (specified === undefined || !resources.has(specified.of)) continue
+    const { machineOf, needs = [], optional = [], reads } = specified
+    const hasResources = reads.every((resource) => resources.has(resource) || optional.includes(resource))
+    const isRecorded = hasResources && machineOf === undefined && needs.length === 0
+    if (leftOut === undefined ? isRecorded : !leftOut.has(property.id)) components.add(specified)
+  }
+  return components
+}
+
+export class Past {
+  readonly history = new History()
+  /** The events up to the moment. */
+  readonly lines: ReadonlyArray<Line>
+  readonly watches = new Map<AnyComponent, Watch>()
+  readonly wrongWrites: Array<WrongWrite> = []
+  /** Every object that exists at the moment. */
+  readonly objects: ReadonlyArray<ApiObject>
+  /** The starts and ends of faults. */
+  readonly faults: ReadonlyArray<Line>
+  readonly #dependents = new Map<string, Array<ApiObject>>()
+  readonly #commits = new Map<string, Array<Line>>()
+
+  constructor(all: ReadonlyArray<Line>, { at_ms, seq }: Moment) {
+    const { history } = this
+    this.lines = all.slice(0, seq + 1)
+    history.epoch_ms = epochOf_ms(all)
+    for (const component of componentsIn(this.lines)) this.watches.set(component, watchOf(history, component, "why"))
+    for (const { uses = [] } of Object.values(obstacles).flat()) {
+      for (const part of uses) history.part(part)
+    }
+    for (const line of this.lines) this.#follow(line)
+    history.advanceTo(at_ms)
+    if (!history.requests.hasFaults) history.end_ms = at_ms
+    this.objects = resourcesIn(history.now).flatMap((resource): ReadonlyArray<ApiObject> => history.now[resource].all())
+    this.faults = this.lines.filter(({ chart }) => chart === "run.fault")
+    for (const object of this.objects) {
+      for (const { uid } of object.metadata.ownerReferences ?? []) {
+        if (!this.#dependents.has(uid)) this.#dependents.set(uid, [])
+        this.#dependents.get(uid)!.push(object)
+      }
+    }
+  }
+
+  #follow(line: Line): void {
+    if (line.seq % batch_events === 0) this.history.settle()
+    this.history.onEvent(line)
+    if (isChange(line.event)) {
+      const commits = this.#commits.get(line.entity) ?? []
+      commits.push(line)
+      this.#commits.set(line.entity, commits)
+    }
+    for (const [component, watch] of this.watches) {
+      const verdict = watch.verdictAt(line)
+      if (verdict === undefined || !("write" in verdict) || component.explainsItself === true) continue
+      if (verdict.isExact && verdict.unmet.length > 0) this.wrongWrites.push({ component, verdict, line })
+    }
+  }
+
+  commitsOf({ metadata }: ApiObject): ReadonlyArray<Line> {
+    return this.#commits.get(metadata.uid) ?? []
+  }
+
+  /** The commit since which `holds` has been true of the object. */
+  since<T extends ApiObject>(object: T, holds: (version: T) => boolean): Line | undefined {
+    const commits = this.commitsOf(object)
+    return commits[commits.findLastIndex(({ event }) => isChange(event) && !holds(event.object as T)) + 1]
+  }
+
+  resourceOf(object: ApiObject): Resource | undefined {
+    const event = this.commitsOf(object)[0]?.event
+    return event !== undefined && isChange(event) ? (event.resource as Resource) : undefined
+  }
+
+  /** The last states of the pods that the object has owned, and that were removed at or after that time. */
+  removedPodsOf({ metadata: { uid } }: ApiObject, since_ms: number): ReadonlyArray<ApiObject> {
+    const removed = this.lines.flatMap(({ at_ms, event }) =>
+      at_ms >= since_ms && event.type === "object.deleted" && event.resource === "pods"
+        ? (event.object as ApiObject)
+        : []
+    )
+    return removed.filter(({ metadata }) => metadata.ownerReferences?.some((owner) => owner.uid === uid))
+  }
+
+  dependentsOf({ metadata: { uid } }: ApiObject): ReadonlyArray<ApiObject> {
+    return this.#dependents.get(uid) ?? []
+  }
+}

@@ -1,0 +1,107 @@
+/** Chooses the objects at which a chain begins. */
+import type { Line } from "#model/events.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { objectsAt, objectWithUid } from "#properties/framework/event-objects.ts"
+import { isChange } from "#properties/framework/history.ts"
+import { type ObjectRef, refOf, refText } from "#properties/framework/object-ref.ts"
+import { Chain } from "#properties/harness/engine/explain/chain.ts"
+import type { Link } from "#properties/harness/engine/explain/link.ts"
+import { defaultMoment, type Moment, type Timeline } from "#properties/harness/engine/explain/moment.ts"
+import { Past } from "#properties/harness/engine/explain/past.ts"
+import { dueWork, wrongWriteReason } from "#properties/harness/engine/explain/rule-reasons.ts"
+import { withCurrentObjects } from "#traces/early-shape.ts"
+import type { Header } from "#traces/format.ts"
+import { objectsIn } from "#traces/mentions.ts"
+import { subjectsIn } from "#traces/why.ts"
+
+type Broke = NonNullable<Header["broke"]>
+
+const subjects_max = 2
+
+/** The last object with that identity, even if it is deleted. */
+const uidOf = (ref: ObjectRef, lines: ReadonlyArray<Line>): string | undefined =>
+  ref.uid ??
+  lines.findLast(({ event }) => isChange(event) && refText(refOf(event.object as ApiObject)) === refText(ref))?.entity
+
+/** The uids of the violation's objects. A trace before format 6 names them only in its message. */
+const violationUids = ({ message, objects, obligation }: Broke, lines: ReadonlyArray<Line>): ReadonlyArray<string> => {
+  if (objects !== undefined) return objects.flatMap((ref) => uidOf(ref, lines) ?? [])
+  return subjectsIn(`${message} ${obligation?.entity ?? ""}`, objectsIn(lines)).map(({ uid }) => uid)
+}
+
+/** The first earlier write about these objects that the rules do not allow. */
+const firstWrongWrite = (
+  uids: ReadonlySet<string | undefined>,
+  past: Past,
+  violating?: number
+): ReadonlyArray<Link> => {
+  const concerns = ({ metadata }: ApiObject): boolean => uids.has(metadata.uid)
+  const wrong = past.wrongWrites.find(({ line, verdict }) => uids.has(line.entity) || concerns(verdict.subject))
+  if (wrong === undefined || wrong.line.seq === violating) return []
+  return [{ depth: 0, object: refOf(wrong.verdict.subject), ...wrongWriteReason(wrong) }]
+}
+
+/** The objects of another implementation's trace may lack any field, and a verdict must not depend on that. */
+const linksIn = (
+  lines: ReadonlyArray<Line>,
+  moment: Moment,
+  find: (past: Past) => ReadonlyArray<Link>
+): ReadonlyArray<Link> => {
+  try {
+    return find(new Past(withCurrentObjects(lines), moment))
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error)
+    return [{ depth: 0, basis: "unknown", says: `No link is known: the rules cannot read this trace (${reason}).` }]
+  }
+}
+
+/** The object must have been committed by that moment. */
+export const chainOfObject = (uid: string, lines: ReadonlyArray<Line>, moment: Moment): ReadonlyArray<Link> =>
+  linksIn(lines, moment, (past) => {
+    const chain = new Chain(past)
+    chain.explain(objectWithUid(past.history.now, uid)!)
+    return [...chain.links, ...firstWrongWrite(new Set(chain.links.map(({ object }) => object?.uid)), past)]
+  })
+
+/** What is stuck at the end of a run that has violated nothing: the objects without an owner. */
+const stuckObjects = (past: Past, chain: Chain): ReadonlyArray<ApiObject> => {
+  const stuck = past.objects.filter(
+    (object) => object.metadata.ownerReferences === undefined && chain.isWaiting(object)
+  )
+  const workloads = stuck.filter(
+    (object) => "spec" in object && ("template" in object.spec || "jobTemplate" in object.spec)
+  )
+  return workloads.length > 0 ? workloads : stuck
+}
+
+/** Empty if nothing is stuck, as after most violations of a component's safety. */
+export const chainOfTrace = (trace: Timeline): ReadonlyArray<Link> => {
+  const { header, lines } = trace
+  const { broke } = header
+  if (broke?.kind === "crash" || !lines.some(({ event }) => isChange(event))) return []
+  return linksIn(lines, defaultMoment(trace), (past) => {
+    const { now } = past.history
+    const chain = new Chain(past)
+    if (broke === undefined) {
+      for (const object of stuckObjects(past, chain).slice(0, subjects_max)) chain.explain(object)
+      return chain.links
+    }
+    const uids = violationUids(broke, past.lines)
+    const named = uids.flatMap((uid) => objectWithUid(now, uid) ?? [])
+    const existing = named.filter((object) => past.objects.includes(object))
+    const subjects = existing.length > 0 ? existing : named
+    const isLate = broke.kind === "liveness" || broke.obligation !== undefined
+    const isOfApplication = past.lines.some(({ event }) => event.type === "step.began")
+    if (isLate || isOfApplication) {
+      const waiting = subjects.filter((object) => chain.isWaiting(object) || dueWork(object, past).length > 0)
+      for (const object of waiting.slice(0, subjects_max)) chain.explain(object)
+      if (isOfApplication && waiting.length === 0 && subjects[0] !== undefined) chain.addLastUpdate(subjects[0])
+    }
+    const violating = past.lines[broke.seq ?? -1]
+    const related = [...chain.links.map(({ object }) => object), ...(violating ? objectsAt(now, violating) : [])]
+    const concerned = new Set([...uids, ...related.map((object) => object?.uid)])
+    const links = [...chain.links, ...firstWrongWrite(concerned, past, broke.seq)]
+    if (links.length > 0 || !isLate) return links
+    return [{ depth: 0, basis: "unknown", says: "No link is known: the violation names no object that waits." }]
+  })
+}
