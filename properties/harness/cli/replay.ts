@@ -1,18 +1,20 @@
 /** plimsoll replay: its flags. replay-trace.ts runs it. */
 import { Argument, Command, Flag } from "effect/cli"
 import { handler, json, optional } from "#properties/harness/cli/commands/flags.ts"
-import type { ReplayFlags } from "#properties/harness/cli/commands/replay-trace.ts"
+import type { ReplayFlags } from "#properties/harness/cli/commands/replay/rerun.ts"
 import { properties } from "#properties/harness/engine/mode/shared-flags.ts"
 
 export const replay = Command.make("replay", {
   file: Argument.String("file").pipe(Argument.withDescription("A trace or a saved input; - reads standard input")),
   to: optional(Flag.String("to"), "Write the new trace to this file instead of comparing"),
+  omit: optional(Flag.String("omit"),
+    "Play the run without the step or fault of this number, or without the planted bug (bug), and compare"),
   properties: optional(Flag.String("properties"), properties.description),
   json
-}, handler(async ({ properties, ...given }: ReplayFlags & { readonly properties: string | undefined }) => {
-  const [{ replay }, { loadChoice }] = await Promise.all([
-    import("#properties/harness/cli/commands/replay-trace.ts"),
-    import("#properties/harness/engine/mode/user-properties.ts")])
-  return replay({ ...given, choice: await loadChoice({ properties }) })
+}, handler(async ({ omit, properties, ...given }: ReplayFlags & Record<"omit" | "properties", string | undefined>) => {
+  const { loadChoice } = await import("#properties/harness/engine/mode/user-properties.ts")
+  const flags = { ...given, choice: await loadChoice({ properties }) }
+  if (omit === undefined) return (await import("#properties/harness/cli/commands/replay-trace.ts")).replay(flags)
+  return (await import("#properties/harness/cli/commands/replay/omit.ts")).replayWithout(omit, flags)
 })).pipe(
   Command.withDescription("Rerun the input of a trace, and compare the result with the trace"))

@@ -2,59 +2,35 @@
  * Reruns a stored input. A trace of this simulator version must come out byte for byte the same. Another version may
  * write other events for the same input, so then only the verdict is compared.
  */
-import { scriptChecks } from "#properties/harness/engine/mode/script-checks.ts"
-import { judging, record, type Recorded } from "#properties/harness/engine/mode/checks.ts"
-import { BadInput, exitCodes, probeFile, writeText } from "#properties/harness/engine/report/outcome.ts"
-import { originalEvents } from "#properties/harness/engine/mode/input-trace.ts"
+import { outcomeText, prepared, type ReplayFlags, rerun, rerunForVerdict, type Source, type Violation }
+  from "#properties/harness/cli/commands/replay/rerun.ts"
+import { exitCodes, probeFile, writeText } from "#properties/harness/engine/report/outcome.ts"
+import { firstEvents, originalEvents } from "#properties/harness/engine/mode/input-trace.ts"
 import { runBlocking } from "#properties/harness/engine/processes/slices.ts"
-import { readStored, runInputOf, type StoredTrace } from "#properties/harness/engine/mode/stored.ts"
+import { readStored, runInputOf, type SavedInput, type StoredTrace } from "#properties/harness/engine/mode/stored.ts"
 import { coloured, plural, row } from "#properties/harness/engine/report/terminal.ts"
-import type { Broken, RunResult } from "#properties/harness/engine/run.ts"
+import type { RunResult } from "#properties/harness/engine/run.ts"
 import { simulatorVersion } from "#properties/harness/engine/run/simulator-version.ts"
-import { partsOf } from "#properties/harness/engine/bugs/catalogue.ts"
-import { externalOnly } from "#properties/replaced.ts"
 import type { Header } from "#traces/format.ts"
 import { replay as compare, type Replay } from "#traces/replay.ts"
-import type { Choice } from "#properties/harness/engine/check/selection.ts"
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
 import { replaceSecretValues } from "#properties/harness/engine/secrets/values.ts"
 import { hidden } from "#properties/framework/expectations/secrets.ts"
+import type { Recorded } from "#properties/harness/engine/mode/checks.ts"
+import { pinned } from "#properties/harness/engine/shrink/counterexample.ts"
 
-export interface ReplayFlags {
-  readonly file: string
-  readonly to: string | undefined
-  readonly json: boolean
-  readonly choice?: Choice
+/** With its property alone, the run of a planted bug may end before the deadline. The trace then pins its end. */
+const rerunBug = (source: Source, expected: Violation, flags: ReplayFlags): Recorded => {
+  const first = rerun(source, expected, flags)
+  if (first.result.broken !== undefined) return first
+  const whole = rerun(source, undefined, flags)
+  const { broken } = whole.result
+  if (broken === undefined) return whole
+  return rerun({ ...source, input: pinned(runInputOf(source.input, flags.file), broken) }, broken, flags)
 }
 
-type Violation = Pick<Broken, "id" | "kind">
-type Source = Pick<Header, "bug" | "input" | "shrunk" | "why">
-
-/** With `violation`, only that property is checked, so that the run ends at the same event. */
-const rerun = (
-  { bug, input, shrunk, why }: Source, violation: Violation | undefined, { choice, file }: ReplayFlags
-): Recorded => {
-  const decoded = runInputOf(input, file)
-  knownSecrets.add(decoded)
-  const parts = bug === undefined ? undefined : partsOf(bug)
-  if (bug !== undefined && parts === undefined) {
-    throw new BadInput({ message: `${file} needs the planted bug ${bug}, which this version does not have` })
-  }
-  const options = decoded.script === undefined ? judging(parts, choice).options : scriptChecks(decoded.script, choice)
-  // --properties cannot supply a custom controller; the run itself says what it needs.
-  const isProperty = decoded.topology.customControllers === undefined
-    && (violation?.kind === "safety" || violation?.kind === "liveness")
-  const known = [...options.properties, ...decoded.topology.replaced === undefined ? [] : externalOnly]
-  if (isProperty && !known.some(({ id }) => id === violation.id)) {
-    throw new BadInput({ message: `${file} violates ${violation.id}, which is not built in: give --properties FILE` })
-  }
-  const profiles = known.flatMap(({ id, profile }) => id === violation?.id ? profile ?? [] : [])
-  return record(decoded, { ...options, profiles },
-    { why, ...(bug === undefined ? {} : { bug }), ...(shrunk === undefined ? {} : { shrunk }) }, violation)
-}
-
-const outcomeText = (violation: Violation | undefined, verdict: RunResult["verdict"] = "held"): string =>
-  violation !== undefined ? `violated ${violation.id}` : verdict === "held" ? "held" : "inconclusive"
+const rerunSaved = (saved: SavedInput, flags: ReplayFlags): Recorded =>
+  saved.bug === undefined ? rerun(saved, undefined, flags) : rerunBug(saved, saved.broke, flags)
 
 /** A regression must hold, so all properties check it. Any other input runs up to its violation. */
 const writeTrace = (flags: ReplayFlags, to: string): number => {
@@ -63,7 +39,7 @@ const writeTrace = (flags: ReplayFlags, to: string): number => {
   probeFile(to)
   const { result: { broken, counts, undecided, verdict }, text } = "header" in stored
     ? rerun(stored.header, stored.header.broke, flags)
-    : rerun(stored, stored.bug === undefined ? undefined : stored.broke, flags)
+    : rerunSaved(stored, flags)
   if (!knownSecrets.isEmpty) console.error(`plimsoll: warning: ${to} holds the same values of Secrets as ${file}`)
   const isSession = "external" in Object(("header" in stored ? stored.header : stored).input)
   writeText(to, text, isSession || !knownSecrets.isEmpty)
@@ -136,9 +112,7 @@ const compareDigests = (trace: StoredTrace, flags: ReplayFlags): number => {
 
 /** For a file that has only an input. The exit code is 0 if the verdict is the one that the file expects. */
 const runInput = (source: Source, expected: Violation | undefined, flags: ReplayFlags): number => {
-  const first = rerun(source, expected, flags).result
-  const { broken, counts, undecided, verdict } = expected === undefined || first.broken !== undefined ? first
-    : rerun(source, undefined, flags).result
+  const { broken, counts, undecided, verdict } = rerunForVerdict(source, expected, flags).result
   const sameVerdict = broken?.id === expected?.id && verdict !== "unknown"
   const outcome = `${outcomeText(broken, verdict)}: ran the input for ${plural(counts.lines, "event")}`
   const details = broken === undefined ? undecided : [knownSecrets.mask(broken.message)]
@@ -146,6 +120,25 @@ const runInput = (source: Source, expected: Violation | undefined, flags: Replay
   console.log(flags.json ? JSON.stringify({ lines: counts.lines, sameVerdict, verdict, id: broken?.id, undecided })
     : [outcome, ...details, ...note].join("\n  "))
   return sameVerdict ? 0 : exitCodes[broken?.kind ?? "unknown"]
+}
+
+/**
+ * A property that a test has defined is in no module, but the events of its run do not depend on it. Returns false if
+ * the property is known, or if the run needs it after all.
+ */
+const replaysWithoutProperty = (trace: StoredTrace, flags: ReplayFlags): boolean => {
+  const { header, text } = trace
+  const { input, lacksProperty, options: { parts } } = prepared(header, header.broke, flags)
+  if (!lacksProperty) return false
+  const outcome = compare(trace, () => runBlocking(firstEvents(input, text.length, { ...parts && { parts } })))
+  if (!outcome.same) return false
+  const { id } = header.broke!
+  if (flags.json) console.log(JSON.stringify({ ...outcome, notChecked: [id] }))
+  else {
+    console.log(row("Not checked", `${id}, which is not built in; --properties FILE checks it again`))
+    reportBytes(outcome)
+  }
+  return true
 }
 
 /** Returns the exit code. */
@@ -157,6 +150,7 @@ export const replay = (flags: ReplayFlags): number => {
   if (trace.header.omittedEvents !== undefined) return compareDigests(trace, flags)
   const { header } = trace
   if (trace.text.length === 0 && header.input !== undefined) return runInput(header, header.broke, flags)
+  if (replaysWithoutProperty(trace, flags)) return 0
   const { result, text } = rerun(trace.header, trace.header.broke, flags)
   const outcome = withoutSecrets(compare(trace, () => text.split("\n").slice(1, -2)))
   const isSameSimulator = trace.header.simulator === simulatorVersion

@@ -8,7 +8,7 @@ import { headerOf } from "#properties/harness/engine/mode/checks.ts"
 import { runInputOf, type StoredTrace } from "#properties/harness/engine/mode/stored.ts"
 import { runBlocking, type Sliced } from "#properties/harness/engine/processes/slices.ts"
 import { BadInput, nameOf } from "#properties/harness/engine/files/bad-input.ts"
-import { Run, slicedRun } from "#properties/harness/engine/run.ts"
+import { type Options, Run, slicedRun } from "#properties/harness/engine/run.ts"
 import { simulatorVersion } from "#properties/harness/engine/run/simulator-version.ts"
 import { pinned } from "#properties/harness/engine/shrink/counterexample.ts"
 import { encodeFooter, encodeHeader, encodeLine, type Header } from "#traces/format.ts"
@@ -34,6 +34,24 @@ export const inputTraceOf = ({ input, ...header }: Header, lines: ReadonlyArray<
   return `${encodeHeader({ ...header, omittedEvents, input })}\n${encodeFooter(0)}\n`
 }
 
+/** The first events of a run that no property checks. */
+export function* firstEvents(
+  input: RunInput,
+  count: number,
+  options: Pick<Options, "parts">,
+  signal?: AbortSignal
+): Sliced<ReadonlyArray<string>> {
+  const text: Array<string> = []
+  const listen = (line: Line): void => {
+    if (text.length < count) text.push(encodeLine(line))
+  }
+  for (const _ of new Run(input, { ...options, properties: [], patient: true, listen }).slices(signal)) {
+    if (text.length >= count) break
+    yield
+  }
+  return text
+}
+
 /**
  * The events that the header's digest describes, or undefined if this simulator computes others. Properties decide
  * only when a run with a script ends, so the number of events takes their place, and the user's own are not needed.
@@ -44,14 +62,7 @@ export function* originalEvents(
   signal?: AbortSignal
 ): Sliced<ReadonlyArray<string> | undefined> {
   const { count, sha256 } = omittedEvents!
-  const text: Array<string> = []
-  const listen = (line: Line): void => {
-    if (text.length < count) text.push(encodeLine(line))
-  }
-  for (const _ of new Run(input, { properties: [], patient: true, listen }).slices(signal)) {
-    if (text.length >= count) break
-    yield
-  }
+  const text = yield* firstEvents(input, count, {}, signal)
   return digestOf(text, String) === sha256 ? text : undefined
 }
 

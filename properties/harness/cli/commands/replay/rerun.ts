@@ -1,0 +1,70 @@
+/** Runs the input of a stored file with the checks that wrote it. */
+import { partsOf } from "#properties/harness/engine/bugs/catalogue.ts"
+import type { Choice } from "#properties/harness/engine/check/selection.ts"
+import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
+import { judging, record, type Recorded } from "#properties/harness/engine/mode/checks.ts"
+import { scriptChecks } from "#properties/harness/engine/mode/script-checks.ts"
+import { runInputOf } from "#properties/harness/engine/mode/stored.ts"
+import type { Broken, Options, RunResult } from "#properties/harness/engine/run.ts"
+import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
+import { externalOnly } from "#properties/replaced.ts"
+import type { Header } from "#traces/format.ts"
+
+export interface ReplayFlags {
+  readonly file: string
+  readonly to: string | undefined
+  readonly json: boolean
+  readonly choice?: Choice
+}
+
+export type Violation = Pick<Broken, "id" | "kind">
+export type Source = Pick<Header, "bug" | "input" | "shrunk" | "why">
+
+interface Prepared {
+  readonly input: RunInput
+  readonly options: Options
+  /** True if the violated property is the user's, and --properties does not supply it. */
+  readonly lacksProperty: boolean
+}
+
+export const prepared = (source: Source, violation: Violation | undefined, { choice, file }: ReplayFlags): Prepared => {
+  const { bug } = source
+  const input = runInputOf(source.input, file)
+  knownSecrets.add(input)
+  const parts = bug === undefined ? undefined : partsOf(bug)
+  if (bug !== undefined && parts === undefined) {
+    throw new BadInput({ message: `${file} needs the planted bug ${bug}, which this version does not have` })
+  }
+  const options = input.script === undefined ? judging(parts, choice).options : scriptChecks(input.script, choice)
+  // --properties cannot supply a custom controller; the run itself says what it needs.
+  const isProperty =
+    input.topology.customControllers === undefined && (violation?.kind === "safety" || violation?.kind === "liveness")
+  const known = [...options.properties, ...(input.topology.replaced === undefined ? [] : externalOnly)]
+  const violated = known.filter(({ id }) => id === violation?.id)
+  const profiles = violated.flatMap(({ profile }) => profile ?? [])
+  return { input, options: { ...options, profiles }, lacksProperty: isProperty && violated.length === 0 }
+}
+
+/** With `violation`, only that property is checked, so that the run ends at the same event. */
+export const rerun = (source: Source, violation: Violation | undefined, flags: ReplayFlags): Recorded => {
+  const { bug, shrunk, why } = source
+  const { input, lacksProperty, options } = prepared(source, violation, flags)
+  if (lacksProperty) {
+    throw new BadInput({
+      message: `${flags.file} violates ${violation!.id}, which is not built in: give --properties FILE`
+    })
+  }
+  return record(input, options, { why, ...(bug !== undefined && { bug }), ...(shrunk && { shrunk }) }, violation)
+}
+
+/** One property is too little to say that a run held, so all of them check a run in which it is not violated. */
+export const rerunForVerdict = (source: Source, violation: Violation | undefined, flags: ReplayFlags): Recorded => {
+  const first = rerun(source, violation, flags)
+  return violation === undefined || first.result.broken !== undefined ? first : rerun(source, undefined, flags)
+}
+
+export const outcomeText = (violation: Violation | undefined, verdict: RunResult["verdict"] = "held"): string => {
+  if (violation !== undefined) return `violated ${violation.id}`
+  return verdict === "held" ? "held" : "inconclusive"
+}
