@@ -3,6 +3,7 @@ import { completeTrace } from "#properties/harness/judge/complete-trace.ts"
 import { properties as all } from "#properties/all.ts"
 import type { Given, Judged } from "#properties/harness/judge/check.ts"
 import type { Conclusion } from "#properties/harness/judge/evidence.ts"
+import type { CheckOptions, CheckResult } from "#properties/harness/cli/library/campaign-test.ts"
 import type { ScenarioOptions, ScenarioResult } from "#properties/harness/cli/library/scenario-test.ts"
 import type { ClusterOptions, TestCluster } from "#properties/harness/cli/library/test-cluster.ts"
 import type { ScenarioObject } from "#properties/harness/manifests/scenario/schema.ts"
@@ -34,6 +35,15 @@ export const properties: ReadonlyArray<Property> = all
 /** `properties` as release 0.1.0 exported them: one that was merged into another is still found by its name. */
 export const promises: ReadonlyArray<Property> = all.flatMap((property) => [property,
   ...(property.aliases ?? []).map((id) => ({ ...property, id, name: releasedName(id) ?? id }))])
+
+export type { CheckOptions, CheckResult }
+
+/**
+ * Runs a campaign as `plimsoll check` does. Rejects with the report of the first violation, or if one of the given
+ * properties never applied.
+ */
+export const check = async (options: CheckOptions = {}): Promise<CheckResult> =>
+  (await import("#properties/harness/cli/library/campaign-test.ts")).testCampaign(options)
 
 export type JudgeOptions = Omit<Given, "onProgress" | "completeTrace">
 export type JudgeResult = Conclusion & Judged

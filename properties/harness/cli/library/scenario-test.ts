@@ -8,12 +8,10 @@ import { scenarioDocument } from "#properties/harness/manifests/scenario.ts"
 import type { ScenarioObject } from "#properties/harness/manifests/scenario/schema.ts"
 import type { UserProperty } from "#properties/framework/property.ts"
 import { scenarioReport } from "#properties/harness/manifests/run-scenario/report.ts"
-import { statusOf, unexercisedIds } from "#properties/harness/engine/report/claims.ts"
-import { conclude, reasonsOf } from "#properties/harness/engine/report/conclude.ts"
+import { unexercisedIds } from "#properties/harness/engine/report/claims.ts"
 import { OutputDirectory } from "#properties/harness/engine/report/output-directory.ts"
-import { plainFindingText } from "#properties/harness/engine/report/text.ts"
 import { withStandIns } from "#properties/harness/manifests/application/secrets.ts"
-import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
+import { heldIds } from "#properties/harness/cli/library/test-result.ts"
 
 export interface ScenarioOptions {
   /** The seed of the first run (default: the scenario's, or 1). */
@@ -60,14 +58,11 @@ export const testScenario = async (
   const directory = new OutputDirectory(out, "scenario()")
   const played = await playScenario(scenario, { seed, seeds, out: directory, properties: own })
   directory.close()
-  const report = knownSecrets.maskAll(scenarioReport(played, scenario))
+  const report = scenarioReport(played, scenario)
   const { claims, findings } = report
-  if (findings.length > 0) throw new Error(plainFindingText(findings[0]!))
-  const conclusion = conclude(report)
-  if (conclusion.verdict !== "held") throw new Error(`Inconclusive: ${reasonsOf(conclusion).join("\n")}`)
   return {
     runs: played.outcomes.length,
-    checked: claims.filter((claim) => statusOf(claim, findings) === "held").map(({ id }) => id),
+    checked: heldIds(report),
     unchecked: unexercisedIds(claims, findings, played.requested)
   }
 }

@@ -17,7 +17,8 @@ const kinds: ReadonlyArray<unknown> = ["always", "leadsTo", "eventually", "somet
 const isMeantAsProperty = (value: unknown): value is UserProperty =>
   typeof value === "object" && value !== null && ("make" in value || "says" in value || "each" in value)
 
-const validated = (given: UserProperty, where: string): Property => {
+/** Throws BadInput, whose message begins with `where`. */
+export const validated = (given: UserProperty, where: string): Property => {
   const property = identified({ ...given, invariants: given.invariants ?? [] })
   const fail = (what: string): never => {
     throw new BadInput({ message: `${where} ${what}` })

@@ -109,7 +109,7 @@ const runCampaign = async (
   const controls = { signal, lastRun: () => progress.lastRun }
   let failedWorkers = 0
   if (workers.length > 1) failedWorkers = await runWorkers(plan, workers, controls, onMessage)
-  else await work(plan, workers[0]!, { ...controls, report: (message) => onMessage(message, workers[0]!) }, input)
+  else await work(plan, workers[0]!, { ...controls, report: (message) => onMessage(message, workers[0]!) }, { input })
   progress.clear()
   return readShares(plan, workers, { failedWorkers, isStopped: signal.aborted, unwritten })
 }

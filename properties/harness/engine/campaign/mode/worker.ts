@@ -10,13 +10,21 @@ import { campaign } from "#properties/harness/engine/campaign.ts"
 import { nameOf } from "#properties/harness/engine/campaign/tally.ts"
 import { partsOf } from "#properties/harness/engine/bugs/catalogue.ts"
 import { loadChoice } from "#properties/harness/engine/mode/user-properties.ts"
+import type { Choice } from "#properties/harness/engine/check/selection.ts"
 
-/** `input`: a workload to run instead of generated inputs. */
+/** What only a worker in the same process can get. */
+interface Given {
+  /** A workload to run instead of generated inputs. */
+  readonly input?: RunInput | undefined
+  /** Takes the place of the plan's selection. */
+  readonly choice?: Choice
+}
+
 export const work = async (
-  plan: Plan, worker: Worker, { lastRun, report, signal }: Controls, input?: RunInput
+  plan: Plan, worker: Worker, { lastRun, report, signal }: Controls, { choice: given, input }: Given = {}
 ): Promise<void> => {
   const { about, began_ms = Date.now(), bug, minutes, runs, seed, selected, selfCheck } = plan
-  const choice = await loadChoice(selected ?? {})
+  const choice = given ?? await loadChoice(selected ?? {})
   const generated = judging(bug === undefined ? undefined : partsOf(bug), choice)
   const corpus = judging(undefined, choice)
   const coverageOfBoth = () => {

@@ -1,0 +1,108 @@
+/** The library's `check()`: runs a campaign inside a user's test, and throws unless it holds. */
+import { fileURLToPath } from "node:url"
+import type { UserProperty } from "#properties/framework/property.ts"
+import { campaignFlags } from "#properties/harness/engine/campaign/mode/flags.ts"
+import { campaignReport } from "#properties/harness/engine/campaign/mode/report.ts"
+import { type Campaign, readShares } from "#properties/harness/engine/campaign/mode/results.ts"
+import { work } from "#properties/harness/engine/campaign/mode/worker.ts"
+import type { Controls, Plan } from "#properties/harness/engine/campaign/mode/workers.ts"
+import type { Choice } from "#properties/harness/engine/check/selection.ts"
+import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
+import { loadChoice, validated } from "#properties/harness/engine/mode/user-properties.ts"
+import { OutputDirectory } from "#properties/harness/engine/report/output-directory.ts"
+import { Progress } from "#properties/harness/engine/report/progress.ts"
+import { heldIds } from "#properties/harness/cli/library/test-result.ts"
+import { withTemporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
+
+export interface CheckOptions {
+  /** Checked beside the built-in ones: an array, or the path or URL of a module that exports them. */
+  readonly properties?: ReadonlyArray<UserProperty> | string | URL
+  /** The number of generated runs (default: 10). */
+  readonly runs?: number
+  /** Default: 1. */
+  readonly seed?: number
+  /** The component or focus area for which runs are generated (default: all). */
+  readonly about?: string
+  /** Ids of properties and statecharts, as for --only and --skip. */
+  readonly only?: ReadonlyArray<string>
+  readonly skip?: ReadonlyArray<string>
+  /** Also run the corpus (default: true). */
+  readonly examples?: boolean
+  /** The time for shrinking a failure (default: 60). */
+  readonly shrinkSeconds?: number
+  /** The directory for the trace and the page of a violation (default: "plimsoll-out"). */
+  readonly out?: string
+}
+
+export interface CheckResult {
+  readonly runs: number
+  /** The ids of the properties and statecharts that held. */
+  readonly checked: ReadonlyArray<string>
+}
+
+const checkOptions = ({ about, runs = 1, seed = 1, shrinkSeconds = 0 }: CheckOptions): void => {
+  if (!Number.isInteger(runs) || runs < 1) throw new RangeError(`runs must be a whole number from 1, found ${runs}`)
+  if (!Number.isInteger(seed)) throw new RangeError(`seed must be a whole number, found ${seed}`)
+  if (!(shrinkSeconds >= 0)) throw new RangeError(`shrinkSeconds must be at least 0, found ${shrinkSeconds}`)
+  const areas: ReadonlyArray<string> = campaignFlags.about.choices ?? []
+  if (about !== undefined && !areas.includes(about))
+    throw new RangeError(`about must be one of ${areas.join(", ")}, found ${about}`)
+}
+
+/** Ends at the first violation. Tests run side by side, so each campaign has its own directory for its results. */
+const runCampaign = async (given: Omit<Plan, "out">, choice: Choice, signal: AbortSignal): Promise<Campaign> => {
+  const worker = { first: 0, every: 1, shards: 1 }
+  let lastRun = Infinity
+  const report: Controls["report"] = (message) => {
+    if (message.type === "finished" && message.violated !== undefined) lastRun = -1
+  }
+  return withTemporaryDirectory("check", async (directory) => {
+    const plan = { ...given, out: directory() }
+    await work(plan, worker, { signal, report, lastRun: () => lastRun }, { choice })
+    return readShares(plan, [worker], { failedWorkers: 0, isStopped: false, unwritten: new Map() })
+  })
+}
+
+export const testCampaign = async (options: CheckOptions): Promise<CheckResult> => {
+  checkOptions(options)
+  const {
+    about,
+    examples = true,
+    only = [],
+    out = "plimsoll-out",
+    runs = 10,
+    seed = 1,
+    shrinkSeconds = 60,
+    skip = []
+  } = options
+  const own = options.properties instanceof URL ? fileURLToPath(options.properties) : (options.properties ?? [])
+  const selected = { properties: typeof own === "string" ? own : undefined, only, skip }
+  const choice: Choice = {
+    ...(await loadChoice(selected)),
+    ...(typeof own !== "string" && {
+      properties: [own].flat().map((property, index) => validated(property, `properties[${index}]`))
+    })
+  }
+  const context: ModeContext = {
+    out: new OutputDirectory(out, "check()"),
+    signal: new AbortController().signal,
+    began_ms: performance.now(),
+    progress: new Progress({ write: () => {} }),
+    say: () => {},
+    isVerbose: false,
+    isJson: false
+  }
+  const plan = {
+    about: about as Plan["about"],
+    examples,
+    runs,
+    seed,
+    selected,
+    selfCheck: false,
+    bug: undefined,
+    minutes: undefined
+  }
+  const campaign = await runCampaign(plan, choice, context.signal)
+  const report = await campaignReport(campaign, { shrinkSeconds, choice }, context).finally(() => context.out.close())
+  return { runs: report.statistics.runs, checked: heldIds(report) }
+}

@@ -1,0 +1,16 @@
+/** Turns a report into the outcome of a user's test. */
+import { statusOf } from "#properties/harness/engine/report/claims.ts"
+import { conclude, reasonsOf } from "#properties/harness/engine/report/conclude.ts"
+import type { Report } from "#properties/harness/engine/report/report.ts"
+import { plainFindingText } from "#properties/harness/engine/report/text.ts"
+import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
+
+/** Returns the ids of the claims that held. Throws the first finding, or the reasons of an inconclusive verdict. */
+export const heldIds = (given: Report): ReadonlyArray<string> => {
+  const report = knownSecrets.maskAll(given)
+  const { claims, findings } = report
+  if (findings.length > 0) throw new Error(plainFindingText(findings[0]!))
+  const conclusion = conclude(report)
+  if (conclusion.verdict !== "held") throw new Error(`Inconclusive: ${reasonsOf(conclusion).join("\n")}`)
+  return claims.filter((claim) => statusOf(claim, findings) === "held").map(({ id }) => id)
+}
