@@ -24,7 +24,8 @@ import {
   type Manifests,
   textAt
 } from "#properties/harness/manifests/gitops/release.ts"
-import { gitRoot, inSource } from "#properties/harness/manifests/gitops/sources.ts"
+import { gitRoot } from "#properties/harness/manifests/gitops/git-root.ts"
+import { inSource } from "#properties/harness/manifests/gitops/sources.ts"
 import { checkFields, checkSyncOptions } from "#properties/harness/manifests/gitops/unknown-fields.ts"
 import { manifestsIfAny } from "#properties/harness/manifests/render/directory.ts"
 import { isChart } from "#properties/harness/manifests/render/helm.ts"

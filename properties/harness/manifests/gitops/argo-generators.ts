@@ -13,7 +13,7 @@ import { ownServer } from "#properties/harness/manifests/gitops/argo-variables.t
 import { generatorFields } from "#properties/harness/manifests/gitops/fields.ts"
 import { dataIn, namespaceOf } from "#properties/harness/manifests/gitops/flux-sources.ts"
 import { type Context, listAt, merged, textAt } from "#properties/harness/manifests/gitops/release.ts"
-import { gitRoot } from "#properties/harness/manifests/gitops/sources.ts"
+import { gitRoot } from "#properties/harness/manifests/gitops/git-root.ts"
 import { checkFields } from "#properties/harness/manifests/gitops/unknown-fields.ts"
 import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
 

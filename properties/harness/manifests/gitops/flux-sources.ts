@@ -15,7 +15,8 @@ import {
   textAt
 } from "#properties/harness/manifests/gitops/release.ts"
 import { globSource, isIgnoredBy } from "#properties/harness/manifests/gitops/source-ignore.ts"
-import { gitRoot, inSource, mappedPath, type Source, unmapped } from "#properties/harness/manifests/gitops/sources.ts"
+import { gitRoot } from "#properties/harness/manifests/gitops/git-root.ts"
+import { inSource, mappedPath, type Source, unmapped } from "#properties/harness/manifests/gitops/sources.ts"
 import type { Variables } from "#properties/harness/manifests/gitops/substitution.ts"
 import { checkFields } from "#properties/harness/manifests/gitops/unknown-fields.ts"
 import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
