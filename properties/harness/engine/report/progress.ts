@@ -38,6 +38,12 @@ export class Progress {
     this.#isDrawn = true
   }
 
+  /** Names a violation at once. Its message may quote a Secret, and is left to the report, which masks that. */
+  announce(id: string, subject: string | undefined): void {
+    this.clear()
+    console.error(`found a violation of ${id}${subject === undefined ? "" : ` in ${subject}`}`)
+  }
+
   /** Removes the bar, so that other output can follow. */
   clear(): void {
     if (this.#isDrawn) this.#output.write(eraseLine)

@@ -81,6 +81,7 @@ const check = async (
     failFast: flags.failFast,
     stop: withTimeLimit(context.signal, limit_ms - elapsed_ms()),
     signal: context.signal,
+    onViolation: (problem) => context.progress.announce(problem.id, problem.source?.file),
     progress: (tried) =>
       context.progress.update(Math.max(tried / runs, elapsed_ms() / limit_ms), `combination ${tried}`)
   })

@@ -40,6 +40,7 @@ export interface SearchOptions {
   /** Also ends the shrinking and the runs that have begun. */
   readonly signal: AbortSignal
   readonly progress: (tried: number) => void
+  readonly onViolation: (problem: Problem) => void
 }
 
 /** What a batch finds steers only the later ones, so its size does not depend on the number of jobs. */
@@ -237,7 +238,9 @@ export class Search {
     if (this.found.has(key) && !found.isViolation) return
     // The stand-in of a random function may have caused it.
     const { original } = renderings
-    if (original === undefined || (await this.#again(problem, smallest, original))) this.found.set(key, found)
+    if (original !== undefined && !(await this.#again(problem, smallest, original))) return
+    this.found.set(key, found)
+    if (found.isViolation) this.#options.onViolation(problem)
   }
 
   #followsLookup({ failure }: Problem): boolean {
