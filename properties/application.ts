@@ -101,5 +101,5 @@ export const applicationProperties = (
   }, [])),
   stepSucceeds(accepted),
   ...steps.some((step) => step.type === "apply" && step.prune === true) ? upgradeProperties(accepted) : [],
-  ...requires.map((name) => requirements[name](accepted))
+  ...requires.map((name) => requirements[name](accepted, steps))
 ]

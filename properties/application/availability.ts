@@ -4,6 +4,7 @@ import type { Step } from "#model/events/steps.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { Request } from "#properties/application/requests/request-log.ts"
 import { ApplicationState } from "#properties/application/state.ts"
+import { reachesApplication } from "#properties/application/step-reach.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 
@@ -42,6 +43,8 @@ export class Availability {
   readonly state = new ApplicationState()
   /** By subject, such as "Deployment shop/web". */
   readonly replicas = new Map<string, Replicas>()
+  /** The steps that had something to act on. */
+  readonly effectiveSteps = new Set<Step["type"]>()
   #isMeasuring = false
   /** Clients go on after the script, but those requests are not measured. */
   #isHealed = false
@@ -58,7 +61,10 @@ export class Availability {
     state.onEvent(line)
     if (line.chart === "node-network.connection") return this.#isMeasuring ? this.#onConnection(line) : none
     if (event.type === "phase.began") this.#isHealed = event.phase === "healed"
-    if (event.type === "step.began" && entity !== "0" && isDisruptive(event.step)) this.#begin()
+    if (event.type === "step.began" && entity !== "0" && isDisruptive(event.step)) {
+      this.#begin()
+      if (reachesApplication(event.step, state)) this.effectiveSteps.add(event.step.type)
+    }
     if (!this.#isMeasuring) return none
     if (isChange(event)) {
       const object = event.object as ApiObject

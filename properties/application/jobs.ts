@@ -68,3 +68,20 @@ export const unstartedJobs = ({ state }: Now): Findings =>
     const field = reason.field && `${podSpecPath(refOfText(subject))}.${reason.field}`
     return [{ subject, field, message: `${lead}; pod ${pod.metadata.name} ${reason.text}` }]
   })
+
+/** A Job ends only when its pods have, and a pod on a lost node stays Terminating while the Node object exists. */
+export const blockedCronJobs = (state: ApplicationState): ReadonlyArray<Problem> =>
+  state
+    .all("cronjobs")
+    .filter(({ spec }) => spec.concurrencyPolicy === "Forbid" && spec.suspend !== true)
+    .flatMap((cronJob) => {
+      const pod = state
+        .dependentsOf(cronJob)
+        .filter((job) => job.kind === "Job" && whyUnfinished(job, state) !== undefined)
+        .flatMap((job) => state.podsOf(job))
+        .find((candidate) => !isOver(candidate) && state.isLost(candidate.spec.nodeName))
+      if (pod === undefined) return []
+      const cause = `its Job cannot end while pod ${pod.metadata.name} is on the lost node ${pod.spec.nodeName}`
+      const message = `${cause}, and under Forbid a scheduled Job in that state stops all later ones`
+      return { subject: nameOf(cronJob), field: "spec.concurrencyPolicy", message }
+    })

@@ -124,15 +124,16 @@ export const missingReplicas = ({ state }: Now): Findings => checkedWorkloads(st
 })
 
 /** `message` is the API server's reason for refusing the eviction. */
-export const evictionProblem = (pod: Pod, state: ApplicationState, message: string): Problem => {
+export const evictionProblem = (pod: Pod, node: string, state: ApplicationState, message: string): Problem => {
   const { labels = {}, name, namespace } = pod.metadata
   const workload = nameOf(state.rootOf(pod))
   const budget = state.all("poddisruptionbudgets").find(({ metadata, spec: { selector } }) =>
     metadata.namespace === namespace && selector && selects(selector, labels))
+  const moved = pod.spec.nodeName === node ? "" : ", which has left that node (kubectl retries by name)"
   return {
     subject: budget === undefined ? workload : nameOf(budget),
     field: budget && (budget.spec.minAvailable === undefined ? "spec.maxUnavailable" : "spec.minAvailable"),
-    message: `the drain of ${pod.spec.nodeName} cannot evict pod ${name}: ${message}`,
+    message: `the drain of ${node} cannot evict pod ${name}${moved}: ${message}`,
     dependsOn: [workload]
   }
 }
@@ -140,10 +141,10 @@ export const evictionProblem = (pod: Pod, state: ApplicationState, message: stri
 /** Drains take turns, so only the first open one can be the cause. */
 export const unfinishedDrains = ({ state }: Now): Findings => [...state.steps.values()]
   .filter(({ step }) => step.type === "drain" || step.type === "upgrade").slice(0, 1).flatMap(({ blocked, step }) => {
-    const findings = [...blocked].flatMap(([key, { message, node }]): Findings => {
+    const findings = [...blocked].flatMap(([key, { message, node, uid }]): Findings => {
       const pod = state.get("pods", ...key.split("/") as [string, string])
-      if (pod === undefined || !isActive(pod) || pod.spec.nodeName !== node) return []
-      return [hasBadImage(state.rootOf(pod), state) ? undefined : evictionProblem(pod, state, message)]
+      if (pod === undefined || !isActive(pod) || pod.metadata.uid !== uid) return []
+      return [hasBadImage(state.rootOf(pod), state) ? undefined : evictionProblem(pod, node, state, message)]
     })
     return findings.length > 0 ? findings : { subject: "the cluster", message: `the ${step.type} has not finished` }
   })

@@ -1,11 +1,12 @@
 /** The properties that `--expect` and a scenario can require: they forbid harm that would pass by itself. */
 import type { Line } from "#model/events.ts"
-import type { Accepted, RequirementName } from "#model/events/steps.ts"
+import type { Accepted, RequirementName, Step } from "#model/events/steps.ts"
 import { isAccepted } from "#properties/application/accepted.ts"
 import { Availability, type Harm } from "#properties/application/availability.ts"
+import { blockedCronJobs } from "#properties/application/jobs.ts"
 import { missingReplicas, type Problem } from "#properties/application/problems.ts"
 import { failureText } from "#properties/application/requests/failure-text.ts"
-import { whyNoReplicas, whyNoRequests } from "#properties/application/unexercised.ts"
+import { whyNoEffect, whyNoReplicas, whyNoRequests } from "#properties/application/unexercised.ts"
 import type { History } from "#properties/framework/history.ts"
 import { refOfText } from "#properties/framework/object-ref.ts"
 import { always, type MonitorResult, type Property, satisfied, violation } from "#properties/framework/property.ts"
@@ -13,7 +14,7 @@ import { nameOf } from "#properties/framework/property/declaration.ts"
 
 const events = ["run.started", "phase.", "object.", "fault.", "machine.", "step.", "connection.", "packet.", "needs."]
 
-type Accepting = (accepted: ReadonlyArray<Accepted>) => Property
+type Accepting = (accepted: ReadonlyArray<Accepted>, steps: ReadonlyArray<Step>) => Property
 
 interface Requirement {
   readonly id: string
@@ -24,16 +25,23 @@ interface Requirement {
   readonly whyUnexercised: (measured: Availability) => string | undefined
 }
 
-const requirement = ({ id, make, says, whyUnexercised }: Requirement): Accepting => (accepted) => {
+const requirement = ({ id, make, says, whyUnexercised }: Requirement): Accepting => (accepted, steps) => {
+  // A script that only waits may be about what a controller does meanwhile.
+  const mayMiss = steps.some((step) => "node" in step || "nodes" in step || "zone" in step)
   const runs = new WeakMap<History, Availability>()
   const property = always(id, says, [], (history) => {
     const measured = new Availability()
     const counts = (subject: string): boolean => !isAccepted(accepted, id, subject)
     const monitor = make(measured, counts)
     runs.set(history, measured)
-    return (line: Line) => monitor(line, measured.onEvent(line).filter(({ subject }) => counts(subject)))
+    return (line: Line) => {
+      const result = monitor(line, measured.onEvent(line).filter(({ subject }) => counts(subject)))
+      return typeof result === "number" && mayMiss && measured.effectiveSteps.size === 0 ? undefined : result
+    }
   }, events)
-  return { ...property, whyUnexercised: (history) => whyUnexercised(runs.get(history)!) ?? "no disruptive step ended" }
+  const reasonOf = (measured: Availability): string =>
+    (mayMiss ? whyNoEffect(measured) : undefined) ?? whyUnexercised(measured) ?? "no disruptive step ended"
+  return { ...property, whyUnexercised: (history) => reasonOf(runs.get(history)!) }
 }
 
 const violated = ({ field, message, subject }: Problem): MonitorResult =>
@@ -104,6 +112,8 @@ const recovers = requirement({
       const problem = missingReplicas({ state, at_ms, uncheckedServices: [] })
         .find((found) => found !== undefined && counts(found.subject) && replicas.get(found.subject)?.isStuck === true)
       if (problem !== undefined) return violated(problem)
+      const blocked = blockedCronJobs(state).find(({ subject }) => counts(subject))
+      if (blocked !== undefined && event.outcome === "unsettled") return violated(blocked)
       const isDisrupted = faults.size > 0 || state.all("nodes").some(({ spec }) => spec.unschedulable === true)
       return isDisrupted ? replicas.size : undefined
     }

@@ -5,6 +5,7 @@ import type { ApiObject, Objects } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isReady } from "#model/objects/pod/phase.ts"
 import type { ProgramRules } from "#model/objects/programs/settings.ts"
+import { zoneLabel } from "#model/objects/taints.ts"
 import { JobStarts } from "#properties/application/job-starts.ts"
 import { Needs } from "#properties/application/requests/needs.ts"
 import { NetworkState } from "#properties/application/requests/network-state.ts"
@@ -19,6 +20,7 @@ const kept = ["pods", "replicasets", "deployments", "statefulsets", "daemonsets"
   "endpointslices", "horizontalpodautoscalers", "poddisruptionbudgets", "persistentvolumeclaims", "nodes",
   "secrets", "configmaps", "replicationcontrollers"] as const
 type Kept = typeof kept[number]
+export const isKept = (resource: string | undefined): resource is Kept => kept.some((other) => other === resource)
 export const workloadResources =
   ["deployments", "statefulsets", "daemonsets", "replicasets", "replicationcontrollers"] as const
 export type Workload = Objects[typeof workloadResources[number]]
@@ -32,7 +34,7 @@ export const restartsOf = ({ status }: Pod): number =>
 export interface OpenStep {
   readonly step: Step
   /** The pods for which a drain waits, with the reason. */
-  readonly blocked: Map<string, { readonly node: string; readonly message: string }>
+  readonly blocked: Map<string, { readonly node: string; readonly message: string; readonly uid: string | undefined }>
 }
 
 interface PodChange {
@@ -120,7 +122,10 @@ export class ApplicationState {
         if (event.step.type === "load") this.disturbed_ms = at_ms
         if (event.step.type === "setImage") this.newImages.add(event.step.image)
         return void this.steps.set(entity, { step: event.step, blocked: new Map() })
-      case "step.blocked": return void this.steps.get(entity)?.blocked.set(event.pod, event)
+      case "step.blocked": {
+        const uid = this.#byName.get("pods")!.get(event.pod)?.metadata.uid
+        return void this.steps.get(entity)?.blocked.set(event.pod, { ...event, uid })
+      }
       case "step.ended": return void this.steps.delete(entity)
     }
   }
@@ -134,7 +139,7 @@ export class ApplicationState {
     const isDeleted = type === "object.deleted"
     if (object.kind === "Pod") this.#onPod(object, before as Pod | undefined, isDeleted, at_ms)
     if (object.kind === "Job") this.#onJob(object, before === undefined, at_ms)
-    if (object.kind === "Service") this.#changed_ms.set(uid, at_ms)
+    if (object.kind !== "Pod") this.#changed_ms.set(uid, at_ms)
     const [oldOwner, owner] = [before && controllerOf(before), controllerOf(object)]
     if (oldOwner !== undefined && (isDeleted || owner !== oldOwner)) this.#dependents.get(oldOwner)?.delete(uid)
     if (isDeleted) {
@@ -209,6 +214,9 @@ export class ApplicationState {
       .filter((one): one is Pod => one.kind === "Pod")
   }
 
+  zoneOf(node = ""): string | undefined {
+    return this.get("nodes", "", node)?.metadata.labels?.[zoneLabel]
+  }
   /** True for a node that is down or partitioned, whatever its Node object says. */
   isLost(node = ""): boolean {
     return this.#down.has(node) || [...this.#partitioned.values()].some((nodes) => nodes.includes(node))
@@ -238,7 +246,8 @@ export class ApplicationState {
     const reason = this.#failedCreations.get(`${kind.toLowerCase()}:${namespace}/${name}`)
     return reason && `the API server refuses to create its pods or claims (${reason})`
   }
-  changed_ms({ metadata }: Objects["services"]): number {
+  /** The time of the object's last change, which may be its deletion. */
+  changed_ms({ metadata }: Objects["services"] | Workload): number {
     return this.#changed_ms.get(metadata.uid)!
   }
   /** Since when the pod has been ready without a restart. */

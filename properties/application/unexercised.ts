@@ -6,6 +6,9 @@ import { nameOf } from "#properties/framework/property/declaration.ts"
 
 const noDisruption = "no step disrupted the application"
 
+export const whyNoEffect = ({ effectiveSteps, replicas }: Availability): string | undefined =>
+  replicas.size > 0 && effectiveSteps.size === 0 ? "no step had a pod to act on" : undefined
+
 /** Undefined if a workload was measured. */
 export const whyNoReplicas = ({ isMeasuring, replicas, state }: Availability): string | undefined => {
   if (replicas.size > 0) return undefined

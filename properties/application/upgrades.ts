@@ -26,7 +26,7 @@ const droppedBackends: Comparison = (state) => {
     state
       .podsOf(workload)
       .filter(isActive)
-      .map((pod) => ({ pod, owner: nameOf(workload) }))
+      .map((pod) => ({ pod, workload, owner: nameOf(workload) }))
   )
   const services = state.all("services").filter((service) => pods.some(({ pod }) => isBehind(service, pod)))
   return () => {
@@ -40,7 +40,8 @@ const droppedBackends: Comparison = (state) => {
       if (service?.spec.selector === undefined || service.spec.type === "ExternalName") return []
       const selected = pods.filter(({ pod }) => isBehind(service, pod))
       if (selected.some(({ owner }) => remaining.has(owner))) return [undefined]
-      const switched_ms = selected.length === 0 ? state.changed_ms(service) : Infinity
+      const pruned_ms = Math.max(...selected.map(({ workload }) => state.changed_ms(workload)))
+      const switched_ms = selected.length === 0 ? state.changed_ms(service) : pruned_ms
       if (serving.some((pod) => isBehind(service, pod) && state.readySince_ms(pod)! < switched_ms)) return [undefined]
       const cause =
         selected.length === 0

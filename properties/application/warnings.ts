@@ -4,6 +4,7 @@ import type { Warning } from "#model/events/steps.ts"
 import type { Objects } from "#model/kinds.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import { predictContainer } from "#model/objects/programs/shell.ts"
+import { toleratesTaint } from "#model/objects/taints.ts"
 import { failureOf } from "#properties/application/job-starts.ts"
 import { podSpecPath } from "#properties/application/problems.ts"
 import { exposureWarnings } from "#properties/application/requests/warnings.ts"
@@ -14,6 +15,8 @@ import { nameOf } from "#properties/framework/property/declaration.ts"
 
 const looksLikeServer = ({ livenessProbe, ports = [], readinessProbe }: Container): boolean =>
   ports.length > 0 || livenessProbe !== undefined || readinessProbe !== undefined
+
+const cordonTaint = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" } as const
 
 export class RunWarnings {
   readonly #state: ApplicationState
@@ -48,6 +51,7 @@ export class RunWarnings {
     if (pod !== undefined && event.type === "object.created") this.#onNewPod(pod)
     if (pod?.metadata.deletionTimestamp !== undefined && !this.#deleted_ms.has(pod.metadata.uid)) {
       this.#deleted_ms.set(pod.metadata.uid, at_ms)
+      this.#onTerminating(pod)
     }
     const job = committed(line, "jobs")?.object
     if (job !== undefined) this.#onJob(job)
@@ -74,6 +78,23 @@ export class RunWarnings {
       const message = `the preStop hook of container ${name} used all of ${period}, so its program had 2 s to stop`
       this.#addForContainer("run.grace-period", pod, index, message)
     }
+  }
+
+  /** The scheduler's scores decide whether the replacement does return, so the warning does not wait for that. */
+  #onTerminating(pod: Pod): void {
+    if (this.#state.get("nodes", "", pod.spec.nodeName ?? "")?.spec.unschedulable !== true) return
+    const root = this.#state.rootOf(pod)
+    const workload = this.#state.workloads.find((candidate) => candidate === root)
+    if (workload === undefined || workload.kind === "DaemonSet") return
+    const isPinned = Boolean(workload.spec.template.spec?.nodeName)
+    if (!isPinned && !pod.spec.tolerations?.some((toleration) => toleratesTaint(toleration, cordonTaint))) return
+    const cause = isPinned ? "name their node" : `tolerate the taint ${cordonTaint.key}`
+    this.#add({
+      id: "run.ignores-cordon",
+      subject: nameOf(workload),
+      field: `${podSpecPath(workload)}.${isPinned ? "nodeName" : "tolerations"}`,
+      message: `its pods ${cause}, so the replacement of an evicted pod can start on the cordoned node`
+    })
   }
 
   #onNewPod(pod: Pod): void {

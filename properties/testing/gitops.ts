@@ -18,6 +18,10 @@ export const yaml = (...objects: ReadonlyArray<object>): string =>
 export const kustomization = (name: string, spec?: object): object =>
   manifest("kustomize.toolkit.fluxcd.io/v1", "Kustomization", name, { path: name, prune: true, sourceRef, ...spec })
 
+/** Flux refuses objects without a namespace, which those of the tests are. */
+export const kustomizationInDefault = (name: string, spec?: object): object =>
+  kustomization(name, { targetNamespace: "default", ...spec })
+
 export const helmRelease = (name: string, spec: object): object =>
   manifest("helm.toolkit.fluxcd.io/v2", "HelmRelease", name, spec)
 

@@ -24,7 +24,8 @@ it("check -f --fail-fast leaves out the disruptions after the first violation", 
     selector: {matchLabels: {app: web}},
     template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: nginx}]}}}}`, "app.yaml"), {})
   const violations = [{ broken: { id: "app.available", kind: "safety" }, subject: "Deployment web" }]
-  const placement = [{ nodes: [application.topology.workers[0].name], workloads: ["Deployment web"] }]
+  const [{ name: node, zone }] = application.topology.workers
+  const placement = [{ nodes: [node], zones: [zone], workloads: ["Deployment web"] }]
   const outcomesWith = async (failFast) => (await checkApplication({
     application, seed: 1, budget: parseFaults(undefined), requirements: [], runs: 5, limit_ms: Infinity, shrink_ms: 0,
     width: 2, failFast, traceFile: (name) => name, signal: new AbortController().signal, progress: () => {},

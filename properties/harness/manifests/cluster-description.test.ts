@@ -63,3 +63,18 @@ it("gives a node the host name that a local volume asks for", () => {
     spec: { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } } } }
   expect(clusterFor([volume]).topology.workers.map(({ name }) => name)).toContain("attic")
 })
+
+const gpu = { containers: [{ resources: { limits: { "example.com/gpu": 1 } } }] }
+const inEast = { nodeSelector: { "topology.kubernetes.io/zone": "east" } }
+const onFast = { volumes: [{ ephemeral: { volumeClaimTemplate: { spec: { storageClassName: "fast" } } } }] }
+it.each([
+  ["example.com/gpu", gpu, { nodes: [{ resources: { "example.com/gpu": 1 } }] }],
+  ["pool=a", { nodeSelector: { pool: "a" } }, { nodes: [{ labels: { pool: "a" } }] }],
+  ["zone=east", inEast, { zones: ["east"] }],
+  ["StorageClass/fast", onFast, { provides: ["StorageClass/fast"] }]
+])("warns that it supplies %s, unless the description has it", (text, spec, description) => {
+  const objects = [deployment("a", 1, spec), deployment("b", 1, { nodeSelector: { "kubernetes.io/os": "linux" } })]
+  expect(clusterFor(objects).warnings)
+    .toMatchObject([{ subject: "Deployment a", message: expect.stringContaining(text) }])
+  expect(clusterFor(objects, description).warnings).toEqual([])
+})

@@ -5,6 +5,7 @@ import { zoneLabel } from "#model/objects/taints.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { capacityFor, type Demand, demandsOf, fieldOf, labelSetsFor, podSpecOf, zonesFor } from
   "#properties/harness/engine/objects/demand.ts"
+import { assumedNodeWarnings, isDevice } from "#properties/harness/manifests/cluster-description/assumed-nodes.ts"
 import { exclusiveWorkloads } from "#properties/harness/manifests/cluster-description/node-count.ts"
 import { ClusterDescription, NodeGroup } from "#properties/harness/manifests/cluster-description/schema.ts"
 import { storageClassesFor, topologyDemandsOf, volumeHostsOf } from
@@ -88,7 +89,10 @@ const defaultGroups = (nodes: number, demands: ReadonlyArray<Demand>): ReadonlyA
   }))
 }
 
-const placeNodes = (groups: ReadonlyArray<NodeGroup>, zones: ReadonlyArray<string>, demands: ReadonlyArray<Demand>) => {
+/** The groups that the user has listed get only the devices that they state. */
+const placeNodes = (
+  groups: ReadonlyArray<NodeGroup>, zones: ReadonlyArray<string>, demands: ReadonlyArray<Demand>, areListed: boolean
+) => {
   const allZones = [...new Set([...zones, ...groups.flatMap((group) => group.zones ?? [])])]
   const counts = new Map<string, number>()
   let turn = 0
@@ -106,10 +110,9 @@ const placeNodes = (groups: ReadonlyArray<NodeGroup>, zones: ReadonlyArray<strin
   const enough = capacityFor(demands, Math.max(1, placed.length - largestZone - 1))
   return placed.map(({ group, ...node }) => {
     const { cpu = enough["cpu"], labels, memory = enough["memory"], pods, resources, taints } = group
-    // A group that states its size has only the extended resources that it lists.
     const isSized = group.cpu !== undefined || group.memory !== undefined || resources !== undefined
-    const given = { ...isSized ? without(enough, (key) => key !== "ephemeral-storage") : enough, cpu, memory,
-      ...pods !== undefined && { pods }, ...resources }
+    const defaults = without(enough, (name) => (areListed && isDevice(name)) || (isSized && name === "pods"))
+    const given = { ...defaults, cpu, memory, ...pods !== undefined && { pods }, ...resources }
     const capacity = Object.fromEntries(Object.entries(given).map(([name, value]) => [name, String(value)]))
     return { ...node, template: { zone: node.zone, capacity, ...labels && { labels }, ...taints && { taints } } }
   })
@@ -134,7 +137,7 @@ export const clusterFor = (objects: ReadonlyArray<ManifestObject>, description: 
   const { controlPlane = 1, nodes: given } = description
   const { grownFor, total } = defaultSize(zones.length, demands)
   const groups = typeof given === "object" ? given : defaultGroups(given ?? total, demands)
-  const placed = placeNodes(groups, zones, demands)
+  const placed = placeNodes(groups, zones, demands, typeof given === "object")
   const hosts = typeof given === "object" ? [] : volumeHostsOf(objects)
   const nodes = withHostNames(placed, hosts)
   const twice = [...groupBy(nodes, ({ name }) => name)].find(([name, all]) => all.length > 1 || /^cp-\d+$/.test(name))
@@ -150,7 +153,9 @@ export const clusterFor = (objects: ReadonlyArray<ManifestObject>, description: 
   const labelNotes = typeof given === "object" ? [] : groups.flatMap(({ count, labels }) => labels === undefined ? []
     : [`${count} of ${nodes.length} nodes have the labels that the manifests select: ` +
       Object.entries(labels).map((pair) => pair.join("=")).join(", ")])
-  const storage = storageClassesFor(objects)
+  const storage = storageClassesFor(objects, description.provides)
+  const workers = nodes.map(({ name, template }) => ({ name, ...template }))
+    .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }))
   return {
     topology: {
       etcds: controlPlane, apiServers: Math.min(3, controlPlane), schedulers: Math.min(3, controlPlane),
@@ -158,13 +163,13 @@ export const clusterFor = (objects: ReadonlyArray<ManifestObject>, description: 
       hasStorageClasses: false, programs: description.programs ?? [],
       // A kubelet has no soft eviction threshold by default.
       nodeLimits: { volumesPerNode_max: description.volumesPerNode ?? defaultVolumesPerNode, evictionSoft_bytes: 0 },
-      workers: nodes.map(({ name, template }) => ({ name, ...template }))
-        .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),
+      workers,
       // A lost machine counts against the quota while its replacement starts.
       cloud: { groups: cloudGroups, quota: 2 * cloudGroups.reduce((sum, { size_max }) => sum + size_max, 0) }
     },
     grownFor: given === undefined ? grownFor : [],
     objects: storage.objects,
+    warnings: [...assumedNodeWarnings(demands, workers, description), ...storage.warnings],
     notes: [...labelNotes, ...storage.notes]
   }
 }

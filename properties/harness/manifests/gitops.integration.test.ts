@@ -12,6 +12,7 @@ import {
   enterRepository,
   helmRelease,
   kustomization,
+  kustomizationInDefault,
   read,
   repoURL,
   sourceRef,
@@ -97,7 +98,7 @@ describe("Flux", () => {
 
   it("deploys a release after those that it depends on", async () => {
     const files = (first, second) => ({
-      "cluster/all.yaml": yaml(kustomization("web", first), kustomization("db", second)),
+      "cluster/all.yaml": yaml(kustomizationInDefault("web", first), kustomizationInDefault("db", second)),
       "web/all.yaml": yaml(reader("web")),
       "db/all.yaml": yaml(secret)
     })
@@ -122,7 +123,7 @@ describe("Flux", () => {
   it("checks only the releases that changed, and those that they need", async () => {
     enterFileTree({
       "cluster/all.yaml": yaml(
-        ...["web", "db", "broken"].map((name) => kustomization(name)),
+        ...["web", "db", "broken"].map((name) => kustomizationInDefault(name)),
         remote("vendor", { targetNamespace: "vendor" })
       ),
       "web/all.yaml": yaml(reader("web")),

@@ -2,6 +2,7 @@
 import { count, plural } from "#properties/harness/engine/counts.ts"
 import { campaignCase, type Report } from "#properties/harness/engine/report/report.ts"
 import type { Selection } from "#properties/harness/manifests/changed-releases.ts"
+import { refusalsIn } from "#properties/harness/manifests/gitops/refused-objects.ts"
 import type { Release } from "#properties/harness/manifests/gitops/release.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
@@ -50,7 +51,10 @@ export const aboutReleases = (
     assumptions: [...new Set(rendered.flatMap(({ assumptions }) => assumptions))],
     doubts: [...new Set([...releases.flatMap(({ doubts }) => doubts), ...unlisted.map(unrenderedText)])]
   }
-  return { releases: counts, undecided: [...counts.unrendered.map(unrenderedText), ...counts.doubts] }
+  return {
+    releases: counts,
+    undecided: [...counts.unrendered.map(unrenderedText), ...counts.doubts, ...refusalsIn(rendered, releases)]
+  }
 }
 
 const releaseFacts = (releases: ReleaseCounts | undefined): ReadonlyArray<Fact> => {

@@ -147,7 +147,7 @@ const claimsIn = ({ choice, prepared, properties, requirements, result }: Checke
   return withConditions(claims, unexercisedConditions(requirements, runs, whyAbsent))
 }
 
-/** The faults that --faults names, and that no run had. */
+/** The faults that --faults names, and that had nothing to act on in any run. */
 const absentFaults = ({ budget, result }: Checked): ReadonlyArray<FaultClass> => {
   const injected = new Set(result.runs.flatMap(stepsOf).map(faultClassOf))
   return budget.named.filter((fault) => !injected.has(fault))
@@ -173,6 +173,20 @@ const undecidedOf = (checked: Checked, { signal }: ModeContext): ReadonlyArray<s
   return signal.aborted ? ["the campaign was interrupted"] : reasons
 }
 
+const placedDisruptions: ReadonlyMap<Condition, string> = new Map([
+  ["drain", "a drain"],
+  ["node", "a lost node"],
+  ["zone", "a lost zone"]
+])
+
+/** One line for each kind of disruption that ran, and never met a pod. */
+const idleDisruptions = ({ runs }: Result): ReadonlyArray<string> =>
+  [...placedDisruptions].flatMap(([condition, text]) => {
+    const own = runs.filter(({ trials = [] }) => trials.some((trial) => trial.condition === condition))
+    const hasActed = own.flatMap(stepsOf).some(({ type }) => type !== "trigger")
+    return own.length === 0 || hasActed ? [] : `${text}: it had no pod to act on`
+  })
+
 const notCheckedIn = (checked: Checked): ReadonlyArray<string> => {
   const { prepared, result } = checked
   return [
@@ -181,7 +195,8 @@ const notCheckedIn = (checked: Checked): ReadonlyArray<string> => {
       ({ broken, subject }) =>
         `an upgrade of a working ${subject ?? "application"}: the old version violates ${broken.id} from the start`
     ),
-    ...result.outcomes.flatMap((outcome) => outcome.notChecked ?? []),
+    ...new Set(result.outcomes.flatMap((outcome) => outcome.notChecked ?? [])),
+    ...idleDisruptions(result),
     ...partialRollouts(prepared.application.objects),
     ...closedPortLines(result.outcomes),
     ...prepared.notSimulated

@@ -3,7 +3,7 @@ import { availableParallelism } from "node:os"
 import { Effect } from "effect"
 import { propertyIds } from "#properties/application.ts"
 import { checkApplication } from "#properties/harness/manifests/application.ts"
-import type { Plan } from "#properties/harness/manifests/application/plan.ts"
+import { causeOf, keyOf, type Plan } from "#properties/harness/manifests/application/plan.ts"
 import { scriptChecks } from "#properties/harness/engine/mode/script-checks.ts"
 import { parseFaults, parseRequirements } from "#properties/harness/manifests/application/flags.ts"
 import type { ManifestsFlags } from "#properties/harness/manifests/flags.ts"
@@ -35,6 +35,17 @@ const search = async (
   if (!flags.strict) return { result, suggestions, strictExcept: undefined }
   const strictExcept = plan.upgrade?.allowsExisting ? [...old!.warnings, ...(await result.baseline!.warnings())] : []
   return { result, suggestions, strictExcept }
+}
+
+/** Prints one line for each finding. The report has its shrunk steps. */
+const failurePrinter = ({ progress }: ModeContext): Plan["onFailure"] => {
+  const printed = new Set<string>()
+  return (sighting) => {
+    const key = causeOf(sighting) ?? keyOf(sighting)
+    if (sighting.broken.kind === "crash" || printed.has(key)) return
+    printed.add(key)
+    progress.announce(sighting.broken.id, sighting.subject)
+  }
 }
 
 export const checkManifests = async (flags: ManifestsFlags, context: ModeContext): Promise<Report> => {
@@ -70,6 +81,7 @@ export const checkManifests = async (flags: ManifestsFlags, context: ModeContext
     limit_ms: (minutes ?? Infinity) * 60_000 - (performance.now() - began_ms),
     shrink_ms: flags.shrinkSeconds * 1000,
     progress: (done, text) => progress.update(done, text),
+    onFailure: failurePrinter(context),
     search: searchStage(choice, flags.properties),
     sourceOf: (violation) => tracedSourceOf(prepared, violation) ?? (old && tracedSourceOf(old, violation)),
     traceFile: (name, folder) => out.pathsFor(name, folder).trace

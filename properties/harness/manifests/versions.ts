@@ -8,6 +8,7 @@ import {
 } from "#properties/harness/manifests/application/prepare.ts"
 import { withStandIns } from "#properties/harness/manifests/application/secrets.ts"
 import { upgradeStep } from "#properties/harness/manifests/application/upgrade-steps.ts"
+import { withAssumedObjects } from "#properties/harness/manifests/assumed-objects.ts"
 import type { ManifestsFlags } from "#properties/harness/manifests/flags.ts"
 import { ChartRenderer, chartVersion, installed } from "#properties/harness/manifests/helm/chart-input.ts"
 import type { ChartVersion, HelmSettings } from "#properties/harness/manifests/helm/deploy.ts"
@@ -86,9 +87,11 @@ const read = (flags: InputFlags, settings: Settings): Read => {
 }
 
 const preparing =
-  ({ cluster, flags }: Input): Preparing =>
-  (manifests, { later = [] }) =>
-    prepare(manifests, { namespace: flags.namespace, cluster, later })
+  ({ cluster, flags, repository }: Read): Preparing =>
+  (manifests, { later = [] }) => {
+    const options = { namespace: flags.namespace, cluster, later }
+    return withAssumedObjects(prepare(manifests, options), repository, options)
+  }
 
 /** `prepare` adds no object that a later step applies, but the old version needs its platform from the start. */
 const platformOf = (old: Prepared, next: ReadonlyArray<ManifestObject>): Manifests =>
@@ -103,7 +106,7 @@ const platformOf = (old: Prepared, next: ReadonlyArray<ManifestObject>): Manifes
 
 /** The cluster also has the capacity and the kinds that the new version needs. */
 const preparingBefore =
-  (input: Input, next: ReadonlyArray<ManifestObject>): Preparing =>
+  (input: Read, next: ReadonlyArray<ManifestObject>): Preparing =>
   (manifests, { later = [] }) => {
     const old = preparing(input)(manifests, { later })
     const { application } = preparing(input)([...platformOf(old, next), ...manifests], { later: [...later, ...next] })

@@ -71,6 +71,10 @@ export interface ToolSettings {
   /** The operations that end only when the object is healthy. */
   readonly waitsIn?: ReadonlyArray<Operation> | undefined
   readonly skipsHooksIn?: ReadonlyArray<Operation> | undefined
+  /** An unknown field does not keep the object from being applied. */
+  readonly skipsValidation?: boolean | undefined
+  /** If the release no longer has the object, it is deleted only after all waves are healthy. */
+  readonly prunesLast?: boolean | undefined
   /** The object stays if the release no longer has it. */
   readonly isNeverPruned?: boolean | undefined
   /** The object stays if the whole release is removed. */

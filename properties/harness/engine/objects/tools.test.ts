@@ -66,3 +66,41 @@ it("only Flux applies Helm's test, and it skips what it is told to ignore", () =
   expect(["Helm", "Argo CD", "Flux"].map(deploys)).toEqual([false, false, true])
   expect(isDeployed(object({ tool: "Flux" }, { "kustomize.toolkit.fluxcd.io/ssa": "Ignore" }))).toBe(false)
 })
+
+const wave = (number: number) => ({ "argocd.argoproj.io/sync-wave": String(number) })
+
+it.each([
+  [{ tool: "Argo CD" }, "-late +web web! -early +job job!"],
+  [{ tool: "Argo CD", prunesLast: true }, "+web web! -early -late +job job!"],
+  [{ tool: "Helm", waitsIn: ["upgrade"] }, "+web -early -late web! +job job!"],
+  [{ tool: "Flux", waitsIn: ["upgrade"] }, "+web +job -early -late job!"]
+])("%j prunes, applies and waits in the order %s", (settings, expected) => {
+  const objects = [object(settings, {}, "Deployment", "web"), object(settings, { "helm.sh/hook": "post-upgrade" })]
+  const pruned = [object(settings, wave(0), "Service", "early"), object(settings, wave(1), "Service", "late")]
+  const actions = wavesOf(objects, "upgrade", pruned).flatMap(({ applied, awaited, prunedAfter, prunedBefore }) => [
+    ...prunedBefore.map(({ metadata }) => `-${metadata.name}`),
+    ...applied.map(({ metadata }) => `+${metadata.name}`),
+    ...prunedAfter.map(({ metadata }) => `-${metadata.name}`),
+    ...awaited.map(({ metadata }) => `${metadata.name}!`)
+  ])
+  expect(actions.join(" ")).toBe(expected)
+})
+
+const onDelete = { updateStrategy: { type: "OnDelete" } }
+const ready = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] }
+
+it.each([
+  ["Job", { suspend: true }, {}, ["Helm", "Flux"]],
+  ["Job", {}, {}, []],
+  ["Deployment", { paused: true }, {}, ["Helm"]],
+  ["StatefulSet", onDelete, {}, ["Helm", "Flux"]],
+  ["DaemonSet", onDelete, {}, ["Argo CD"]],
+  ["Pod", { restartPolicy: "Never" }, ready, ["Helm", "Flux"]],
+  ["Pod", { restartPolicy: "Always" }, ready, ["Helm", "Argo CD", "Flux"]]
+])("a %s with %j and %j that is not rolled out is healthy to %j", (kind, spec, status, tools) => {
+  const isHealthyTo = (tool: string): boolean => {
+    const given = object({ tool }, {}, kind)
+    return toolOf(given).healthCheckOf(given)({ ...given, spec, status }, false).status === "healthy"
+  }
+  expect(["Helm", "Argo CD", "Flux"].filter(isHealthyTo)).toEqual(tools)
+})

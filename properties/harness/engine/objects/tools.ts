@@ -2,7 +2,13 @@
  * How kubectl, Helm, Argo CD and Flux deploy an object: one row for each tool. docs/gitops.md summarizes it.
  * The paths of Argo CD's sources are below gitops-engine/pkg/ in its repository. All sources are those of August 2026.
  */
-import type { ScriptObject } from "#model/events/steps.ts"
+import {
+  argoHealth,
+  type HealthCheck,
+  helmHookHealth,
+  helmWaitHealth,
+  kstatusHealth
+} from "#properties/harness/engine/objects/health.ts"
 import {
   type Annotated,
   annotationsOf,
@@ -25,6 +31,12 @@ export interface Hook {
 
 export type Method = NonNullable<ToolSettings["method"]> | "client-side" | "recreate"
 
+/**
+ * When a tool deletes an object that the new version lacks: before it applies the object's wave, between its apply and
+ * its wait, once all waves are healthy, or after the last hook.
+ */
+export type PruneTime = "before-wave" | "after-apply" | "after-waves" | "at-end"
+
 interface Tool {
   /** Undefined for an ordinary object. */
   readonly hookOf: (object: Annotated) => Hook | undefined
@@ -37,6 +49,12 @@ interface Tool {
   readonly forces: (object: Annotated) => boolean
   /** True if the object stays after its manifest is removed. `isReleaseGone` if its whole release was removed. */
   readonly keeps: (object: Annotated, isReleaseGone: boolean) => boolean
+  readonly pruneTimeOf: (object: Annotated) => PruneTime
+  readonly healthCheckOf: (object: Annotated) => HealthCheck
+  /** True if an unknown field is dropped instead of refused. A server-side apply refuses it in any case. */
+  readonly dropsUnknownFields: (object: Annotated) => boolean
+  /** True if the tool refuses a namespaced object that names no namespace. */
+  readonly needsNamespace: boolean
   /** The manager of its server-side applies. */
   readonly fieldManager: string
 }
@@ -90,6 +108,11 @@ const helm: Tool = {
   forces: () => false,
   // pkg/kube/client.go, Update; pkg/action/resource_policy.go.
   keeps: hasKeepPolicy,
+  pruneTimeOf: () => "after-apply",
+  healthCheckOf: (object) => (isHelmHook(object) ? helmHookHealth : helmWaitHealth),
+  // pkg/kube/client.go: a create and a client-side patch ask for no field validation.
+  dropsUnknownFields: () => true,
+  needsNamespace: false,
   fieldManager: "helm"
 }
 
@@ -141,6 +164,14 @@ const argo: Tool = {
     const option = isReleaseGone ? "Delete" : "Prune"
     return hasSyncOption(object, `${option}=false`) || hasSyncOption(object, `${option}=confirm`)
   },
+  // sync/sync_context.go, getSyncTasks and runTasks.
+  pruneTimeOf: (object) =>
+    settingsOf(object)?.prunesLast === true || hasSyncOption(object, "PruneLast=true") ? "after-waves" : "before-wave",
+  healthCheckOf: () => argoHealth,
+  // sync/sync_context.go, processCreateTasks.
+  dropsUnknownFields: (object) =>
+    settingsOf(object)?.skipsValidation === true || hasSyncOption(object, "Validate=false"),
+  needsNamespace: false,
   fieldManager: "argocd-controller"
 }
 
@@ -162,6 +193,12 @@ const flux: Tool = {
   // prune, deleteObjects and finalizerShouldDeleteResources.
   keeps: (object, isReleaseGone) =>
     isKeptByRelease(object, isReleaseGone) || hasFluxSwitch(object, "prune", "disabled"),
+  // reconcile: apply, prune, checkHealth.
+  pruneTimeOf: () => "after-apply",
+  healthCheckOf: () => kstatusHealth,
+  dropsUnknownFields: () => false,
+  // fluxcd/pkg, ssa/errors/errors.go.
+  needsNamespace: true,
   fieldManager: "kustomize-controller"
 }
 
@@ -180,6 +217,10 @@ const kubectl: Tool = {
   methodOf: (object) => (flux.methodOf(object) === "if-absent" ? "if-absent" : argo.methodOf(object)),
   forces: (object) => argo.forces(object) || flux.forces(object),
   keeps: (object) => [helm, argo, flux].some((tool) => tool.keeps(object, false)),
+  pruneTimeOf: (object) => (argo.pruneTimeOf(object) === "after-waves" ? "after-waves" : "at-end"),
+  healthCheckOf: (object) => (isHelmHook(object) ? helmHookHealth : argoHealth),
+  dropsUnknownFields: argo.dropsUnknownFields,
+  needsNamespace: false,
   fieldManager: "kubectl"
 }
 
@@ -204,16 +245,6 @@ const deploying = /^(?:(?:pre|post)-(?:install|upgrade)|(?:Pre|Post)?Sync)$/
 /** False for the hooks of tests, deletions, rollbacks and failures, and for what the tool skips. */
 export const isDeployed = (object: Annotated): boolean =>
   !toolOf(object).skips(object) && (hookOf(object)?.events.some((event) => deploying.test(event)) ?? true)
-
-/**
- * True if a tool that waits for the object looks at its status. Helm's hooks: pkg/kube/statuswait.go, WatchUntilReady.
- * Argo CD: health/health.go. Flux, and Helm's wait: kstatus, pkg/kstatus/status/core.go.
- * Deviates: Services, Ingresses, HPAs and custom objects are healthy at once.
- */
-export const hasHealth = (object: ScriptObject): boolean => {
-  if (hookOf(object)?.tool === "Helm") return /^(?:Job|Pod)$/.test(object.kind)
-  return /^(?:Job|Pod|Deployment|StatefulSet|DaemonSet|ReplicaSet|PersistentVolumeClaim)$/.test(object.kind)
-}
 
 /** The annotations that give another object the same place in the order. */
 export const orderAnnotationsOf = (object: Annotated): Readonly<Record<string, string>> => {

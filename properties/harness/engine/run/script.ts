@@ -18,8 +18,9 @@ import {
 import { Clients } from "#properties/harness/engine/run/script/clients.ts"
 import { Conditions } from "#properties/harness/engine/run/script/conditions.ts"
 import { durationOf, type FaultBody, faultsOf } from "#properties/harness/engine/run/script/faults.ts"
+import { LostZones } from "#properties/harness/engine/run/script/lost-zones.ts"
 import { avoid, cordon, drain, upgrade } from "#properties/harness/engine/run/script/maintenance.ts"
-import { Places } from "#properties/harness/engine/run/script/places.ts"
+import { awaitJobs, Places } from "#properties/harness/engine/run/script/places.ts"
 import { setReadinessGates } from "#properties/harness/engine/run/script/readiness-gates.ts"
 import { rejectionOf } from "#properties/harness/engine/run/script/rejection.ts"
 import { restartAll } from "#properties/harness/engine/run/script/restart-all.ts"
@@ -55,6 +56,7 @@ export class ScriptPlayer {
   readonly #applier = new Applier()
   readonly #changes = new Changes()
   readonly #places = new Places()
+  readonly #lostZones = new LostZones()
   readonly #conditions: Conditions
   readonly #steering: Steering | undefined
   /** How a first step that steers the deployment has ended. */
@@ -87,6 +89,8 @@ export class ScriptPlayer {
     this.#clients.onEvent(line)
     this.#conditions.onEvent(line)
     this.#steering?.onEvent(line)
+    const fault = this.#lostZones.onEvent(line, this.#stage.state)
+    if (fault !== undefined) this.#inject(fault)
   }
 
   /** Lets the next step of a live script begin. The cluster must have booted. */
@@ -118,6 +122,7 @@ export class ScriptPlayer {
       }
       yield* this.#step({ type: "apply" }, 0)
       for (const [index, step] of this.isRejected ? [] : script.steps.entries()) {
+        yield* awaitJobs(step, state)
         yield* this.#step(this.#places.resolved(step, state, topology.workers), index + 1)
       }
       yield* until(() => world.now_ms >= this.#busyUntil_ms)
@@ -172,8 +177,9 @@ export class ScriptPlayer {
       () => Effect.sync(() => this.#holdFor(number + 1)))
   }
 
-  #applied(objects: Script["objects"], helm: HelmCommand | undefined, stage: Stage): Action<Applied> {
-    return helm === undefined ? this.#applier.apply(objects, stage) : applyWithHelm(helm, objects, this.#applier, stage)
+  #applied(objects: Script["objects"], helm: HelmCommand | undefined, stage: Stage, prunes = false): Action<Applied> {
+    if (helm === undefined) return this.#applier.apply(objects, stage, prunes)
+    return applyWithHelm(helm, objects, this.#applier, stage)
   }
 
   #deploy(stage: Stage): Action<Result> {
@@ -193,7 +199,7 @@ export class ScriptPlayer {
     const again = prune ? rollback : reapply
     return Effect.gen({ self: this }, function*() {
       const { isAccepted, stopped, warnings } =
-        yield* this.#applied(objects, step.objects ? step.helm : again, stage)
+        yield* this.#applied(objects, step.objects ? step.helm : again, stage, prune)
       if (!isAccepted) return failed("the API server refused an object")
       if (prune && stopped === undefined) yield* this.#applier.prune(objects)
       return stopped ?? warned(warnings)

@@ -15,6 +15,7 @@ import type { Outcome, Violation } from "#properties/harness/manifests/applicati
 import { isUpgrade } from "#properties/harness/manifests/application/upgrade-steps.ts"
 import { withGrace, withTimeLimit } from "#properties/harness/engine/processes/signals.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
+import { performedSteps } from "#properties/harness/manifests/scenario/effects.ts"
 
 export interface Counterexample extends Violation, Pick<Sighting, "isExisting"> {
   readonly steps: ReadonlyArray<Step>
@@ -76,7 +77,7 @@ const shrunk = async (sighting: Sighting, plan: Plan, stops: Stops): Promise<Cou
   const outcome = traced.isStopped ? failure : traced
   return {
     ...(outcome.violations.find(isSame) ?? found),
-    steps,
+    steps: performedSteps(steps, outcome),
     seed,
     requires,
     accepted,

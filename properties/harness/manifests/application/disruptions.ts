@@ -3,7 +3,7 @@ import type { ScriptObject, Step, StepOf } from "#model/events/steps.ts"
 import { amount } from "#model/objects/quantity.ts"
 import type { Condition, FaultBudget } from "#properties/harness/manifests/application/flags.ts"
 import {
-  autoscalerOf, numberAt, resourceOf, rollable, targetOf, templateOf
+  autoscalerOf, numberAt, resourceOf, rollable, targetOf, templateOf, triggerable
 } from "#properties/harness/manifests/application/objects.ts"
 import {
   isUpdatedOnDelete, placementTrials, replacementOf
@@ -85,10 +85,15 @@ export const disruptions = (
   const zoneOf = new Map(workers.map(({ name, zone }) => [name, zone]))
   const places = placement.map(({ nodes }) => nodes)
   const nodes = worstPlaces(places, [...zoneOf.keys()])
-  const zones = worstPlaces(places.map((all) => all.map((node) => zoneOf.get(node) ?? "")), [...zoneOf.values()])
+  const zones = worstPlaces(placement.map((placed) => placed.zones), [...zoneOf.values()])
   const restarts = rollable(objects).flatMap(replacementOf)
-  const triggers = objects.filter((one) => resourceOf(one) === "cronjobs")
-    .map((one): Step => ({ type: "trigger", target: targetOf(one) }))
+  const cronJobs = triggerable(objects).map(targetOf)
+  const triggers = cronJobs.map((target): Step => ({ type: "trigger", target }))
+  const lostNodes = [
+    ...nodes.map((node) => trial("node", node, { type: "loseNode", node })),
+    ...cronJobs.map((target) => trial("node", `node-of-${target.name}`,
+      { type: "trigger", target }, { type: "loseNode", node: "", placeOf: [target] }))
+  ]
   const loads = rollable(objects).filter((one) => autoscalerOf(one, objects) !== undefined)
     .map((one) => loadOf(one, objects, 1))
   // Helm and Argo CD replace a workload that is a hook on every apply.
@@ -101,7 +106,7 @@ export const disruptions = (
     ...nodes.map((node) => trial("drain", node, { type: "drain", node })),
     ...(triggers.length === 0 ? [] : nodesToDrainAfterJobs(objects, placement)).map((node) =>
       trial("drain", `${node}-after-cronjobs`, ...triggers, settle, { type: "drain", node })),
-    ...classes.includes("lose-node") ? nodes.map((node) => trial("node", node, { type: "loseNode", node })) : [],
+    ...classes.includes("lose-node") ? lostNodes : [],
     ...classes.includes("lose-zone") && new Set(zoneOf.values()).size > 1
       ? zones.map((zone) => trial("zone", zone, { type: "loseZone", zone })) : [],
     ...restarts.length > 0 ? [trial("restart", "", { type: "restartAll" })] : []

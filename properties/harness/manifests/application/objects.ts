@@ -3,7 +3,7 @@ import type { ScriptObject, Step, Target } from "#model/events/steps.ts"
 import { builtInResourceOf } from "#model/kinds/catalogue.ts"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { isHook } from "#properties/harness/engine/objects/tools.ts"
+import { hookOf, isHook } from "#properties/harness/engine/objects/tools.ts"
 
 export interface PodTemplate {
   readonly metadata?: {
@@ -67,6 +67,10 @@ export const rollable = (all: ReadonlyArray<ScriptObject>): ReadonlyArray<Script
       fieldOf(one, "spec.paused") !== true &&
       !isHook(one)
   )
+
+/** The CronJobs that exist after the deployment. A hook may be gone by then. */
+export const triggerable = (all: ReadonlyArray<ScriptObject>): ReadonlyArray<ScriptObject> =>
+  all.filter((object) => resourceOf(object) === "cronjobs" && hookOf(object)?.isDeletedOnSuccess !== true)
 
 /** Reads objects that are not validated yet. If one is malformed, the API server will say so in its own words. */
 export const unlessMalformed = <A>(read: () => A, fallback: A): A => {

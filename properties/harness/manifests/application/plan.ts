@@ -91,6 +91,8 @@ export interface Plan {
   readonly sourceOf?: (violation: Violation) => Header["source"]
   readonly signal: AbortSignal
   readonly progress: (done: number, text: string) => void
+  /** Receives each violation that fails the check, before the later runs and the shrinking. */
+  readonly onFailure?: ((sighting: Sighting) => void) | undefined
 }
 
 /** A violation with the run that showed it. */
@@ -114,9 +116,12 @@ export interface Ran {
   readonly trials?: ReadonlyArray<Trial>
 }
 
-/** Its steps, and those of the disruptions that it stands for. */
-export const stepsOf = ({ task, trials = [] }: Ran): ReadonlyArray<Step> =>
-  [task, ...trials].flatMap(({ steps }) => steps)
+/** Its steps and those of the disruptions that it stands for, as far as they had something to act on. */
+export const stepsOf = ({ outcome: { effectiveSteps }, task, trials = [] }: Ran): ReadonlyArray<Step> => {
+  const own = task.steps.filter(({ type }) => effectiveSteps.includes(type))
+  const covered = trials.filter(({ steps }) => steps !== task.steps).flatMap(({ steps }) => steps)
+  return own.length === 0 ? [] : [...own, ...covered]
+}
 
 /** Violations with the same key are one finding. */
 export const keyOf = ({ broken, subject }: Violation): string =>
@@ -143,7 +148,8 @@ export const planFor = (application: Application, plan: Plan): Plan => ({
   runs: 0,
   run: (task, signal) => plan.run({ ...task, application: task.application ?? application, trace: undefined }, signal),
   traceFile: (name) => name,
-  progress: () => {}
+  progress: () => {},
+  onFailure: undefined
 })
 
 /** The workloads that a violation concerns: its subject, or those behind a Service, a budget or an autoscaler. */

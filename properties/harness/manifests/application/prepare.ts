@@ -74,7 +74,7 @@ export interface Prepared {
 
 const configuresAdmission = /^(\w+admissionpolic(ies|ybindings)|ingressclasses|runtimeclasses)$/
 const actsOnRequests = /^(ingresses|networkpolicies|\w+webhookconfigurations|httproutes\.gateway\..*)$/
-const systemNamespaces = ["default", "kube-system", "kube-public", "kube-node-lease"]
+export const systemNamespaces = ["default", "kube-system", "kube-public", "kube-node-lease"]
 
 /** As Helm does, an object is created after those that it may need, and a webhook after its own workload. */
 const rankOf = (object: ManifestObject): number => {
@@ -237,6 +237,7 @@ export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions 
     warnings: [
       ...warnings,
       ...supplied.warnings,
+      ...included.warnings,
       ...manifests.flatMap(formatWarnings),
       ...referenceWarnings([...objectsOf(replaced), ...all], maySupply),
       ...programWarnings(topology.programs ?? [], all, laterImages),

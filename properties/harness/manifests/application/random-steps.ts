@@ -7,7 +7,7 @@ import type { RequirementName, ScriptObject, Step } from "#model/events/steps.ts
 import { loadOf } from "#properties/harness/manifests/application/disruptions.ts"
 import { type FaultBudget, type FaultClass, faultClassOf } from "#properties/harness/manifests/application/flags.ts"
 import {
-  autoscalerOf, numberAt, resourceOf, rollable, targetOf, templateOf
+  autoscalerOf, numberAt, rollable, targetOf, templateOf, triggerable
 } from "#properties/harness/manifests/application/objects.ts"
 import type { Application } from "#properties/harness/manifests/application/prepare.ts"
 import { replicaRange } from "#properties/harness/manifests/application/replica-range.ts"
@@ -25,13 +25,15 @@ const workloadStep = (object: ScriptObject, application: Application): fc.Arbitr
   const target = targetOf(object)
   const { image = "", name: container } = templateOf(object)!.template.spec!.containers[0]!
   const repository = image.replace(/@.*$/, "").replace(/:[^/]*$/, "")
+  // An admission policy may demand a digest.
+  const nextImage = `${repository}:next${/@.*$/.exec(image)?.[0] ?? ""}`
   const replicas = numberAt(object, "spec.replicas", 1)
   const { least, most } = replicaRange(object, application)
   const counts = [replicas - 1, replicas + 1, replicas + 2].map((count) => Math.max(least, Math.min(most, count)))
   const isAutoscaled = autoscalerOf(object, all) !== undefined
   const options: ReadonlyArray<Weighted> = [
     { weight: 3, arbitrary: fc.constant({ type: "restart", target }) },
-    { weight: 2, arbitrary: fc.constant({ type: "setImage", target, container, image: `${repository}:next` }) },
+    { weight: 2, arbitrary: fc.constant({ type: "setImage", target, container, image: nextImage }) },
     // Under OnDelete a rollback replaces no pod, so a bad image is not something that passes.
     { weight: fieldOf(object, "spec.updateStrategy.type") === "OnDelete" ? 0 : 2, arbitrary: seconds(5, 300)
       .map((for_ms) => ({ type: "setImage", target, container, image: `missing/${container}:bad`, for_ms })) },
@@ -94,8 +96,7 @@ export const randomSteps = (
   const { objects, topology: { workers } } = application
   const nodes = workers.map(({ name }) => name)
   const workloads = rollable(objects).map((one) => workloadStep(one, application))
-  const triggers = objects.filter((one) => resourceOf(one) === "cronjobs")
-    .map((one): Step => ({ type: "trigger", target: targetOf(one) }))
+  const triggers = triggerable(objects).map((one): Step => ({ type: "trigger", target: targetOf(one) }))
   const move = fc.oneof<Array<Weighted>>(
     { weight: 1, arbitrary: fc.constant({ type: "apply" }) },
     { weight: 3, arbitrary: fc.constantFrom(...nodes).map((node) => ({ type: "drain", node })) },

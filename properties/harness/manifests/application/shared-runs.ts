@@ -93,9 +93,10 @@ const zoneRun = (
   placement: Placement
 ): Sharing => {
   const [step] = run.steps
-  const nodes = topology.workers
-    .filter(({ zone }) => step?.type === "loseZone" && zone === step.zone)
-    .map(({ name }) => name)
+  const isLost = (zone: string | undefined): boolean => step?.type === "loseZone" && zone === step.zone
+  const initial = topology.workers.filter(({ zone }) => isLost(zone)).map(({ name }) => name)
+  const used = placement.flatMap((placed) => placed.nodes.filter((_, index) => isLost(placed.zones[index])))
+  const nodes = [...new Set([...initial, ...used])]
   return { run, covers: hitsEachOnce(nodes, placement) ? losses.filter((loss) => nodes.includes(nodeOf(loss))) : [] }
 }
 
@@ -106,7 +107,9 @@ export const sharingsOf = (trials: ReadonlyArray<Trial>, placement: Placement, p
   const under = (condition: Trial["condition"]): ReadonlyArray<Trial> =>
     requirements.some((one) => one.under === condition) ? [] : trials.filter((trial) => trial.condition === condition)
   const stateful = nodesWithState(application, placement)
-  const losses = under("node").filter((trial) => !stateful.includes(nodeOf(trial)))
+  const losses = under("node")
+    .filter(nodeOf)
+    .filter((trial) => !stateful.includes(nodeOf(trial)))
   const ofZones = under("zone").map((run) => zoneRun(run, losses, application, placement))
   const otherLosses = losses.filter((trial) => !ofZones.some(({ covers }) => covers.includes(trial)))
   return [

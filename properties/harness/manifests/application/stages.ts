@@ -1,6 +1,6 @@
 /** Runs the stages of a campaign. One seed gives one result, whatever the number of workers. */
 import { Effect } from "effect"
-import type { Accepted, RequirementName, Warning } from "#model/events/steps.ts"
+import type { Accepted, RequirementName, Step, Warning } from "#model/events/steps.ts"
 import { isAccepted } from "#properties/application/accepted.ts"
 import { disruptions } from "#properties/harness/manifests/application/disruptions.ts"
 import { type Condition, faultClassOf } from "#properties/harness/manifests/application/flags.ts"
@@ -75,9 +75,28 @@ const sightingsIn = async (outcome: Outcome, task: Task, context: Context): Prom
   return sightings
 }
 
+/** The generated step whose image or replica count the API server refused. The manifests have neither value. */
+const refusedChange = ({ violations: [first] }: Outcome, { steps }: Task): Step | undefined => {
+  const line = first?.broken.line
+  const step = line?.event.type === "step.rejected" ? steps[Number(line.entity) - 1] : undefined
+  return step?.type === "setImage" || step?.type === "scale" ? step : undefined
+}
+
+const announceFailures = ({ outcome, sightings }: Ran, { onFailure }: Plan): void => {
+  // A refused manifest is bad input, and no finding.
+  if (outcome.rejections.length > 0) return
+  for (const sighting of sightings) if (!sighting.isAllowed) onFailure?.(sighting)
+}
+
 /** A violation hides what would have come after it, so the run is repeated until no allowed violation is left. */
 const perform = async (condition: Condition | undefined, task: Task, context: Context): Promise<Ran> => {
   const outcome = await context.run(task, context.stop)
+  const refused = condition === "mixed" ? refusedChange(outcome, task) : undefined
+  if (refused !== undefined) {
+    const rest = await perform(condition, { ...task, steps: task.steps.filter((step) => step !== refused) }, context)
+    const note = `a generated ${refused.type} step, which the API server refuses for ${outcome.violations[0]!.subject}`
+    return { ...rest, outcome: { ...rest.outcome, notChecked: [...(rest.outcome.notChecked ?? []), note] } }
+  }
   const ran = { condition, task, outcome, sightings: await sightingsIn(outcome, task, context) }
   const { accepted = [] } = task
   const added = acceptable(ran.sightings).filter(({ object, property }) => !isAccepted(accepted, property, object))
@@ -92,14 +111,20 @@ const inOrder = async (
   count: number,
   work: (index: number) => Promise<Ran>,
   isLast: (ran: Ran) => boolean,
-  { stop, width }: Context
+  context: Context
 ): Promise<ReadonlyArray<Ran>> => {
+  const { stop, width } = context
+  const finished = new Map<number, Ran>()
+  let announced = 0
   let end = count
   function* tasks(): Iterable<Effect.Effect<Ran>> {
     for (let index = 0; index < end && !stop.aborted; index++) {
       yield Effect.promise(async () => {
         const ran = await work(index)
         if (isLast(ran)) end = Math.min(end, index + 1)
+        finished.set(index, ran)
+        // A run counts only once those before it have ended, because one of them may be the last.
+        while (announced < end && finished.has(announced)) announceFailures(finished.get(announced++)!, context)
         return ran
       })
     }
@@ -228,6 +253,7 @@ export const runStages = async (plan: Plan, options: StageOptions): Promise<Stag
   const began_ms = performance.now()
   plan.progress(0, "deploying")
   const deployed = await perform(undefined, { steps: [], seed: plan.seed }, context)
+  announceFailures(deployed, plan)
   const { isPartlyDeployed, isStopped, rejections } = deployed.outcome
   if (isStopped || isPartlyDeployed || rejections.length > 0 || !goesOn([deployed], plan)) {
     return { deployed, single: [], generated: [], unfinished: isStopped ? "the deployment" : undefined }
@@ -252,5 +278,6 @@ export const searchedRuns = async (
   const search = isOver ? undefined : await plan.search?.({ ...plan, signal: options.stop }, except)
   const runs: Array<Ran> = []
   for (const task of search?.tasks ?? []) runs.push(await perform(undefined, task, { ...plan, ...options }))
+  for (const ran of runs) announceFailures(ran, plan)
   return { search, runs }
 }

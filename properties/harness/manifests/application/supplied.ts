@@ -11,6 +11,7 @@ import { workloadsAllowedTo } from "#properties/harness/manifests/application/pe
 import { isTypoOf } from "#properties/harness/manifests/application/selectors.ts"
 import { entryFor } from "#properties/harness/manifests/cluster-description/custom-resources.ts"
 import type { ClusterDescription } from "#properties/harness/manifests/cluster-description/schema.ts"
+import { placeholderClass } from "#properties/harness/manifests/cluster-description/storage.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import { preexistingKey } from "#properties/harness/engine/objects/marks.ts"
 import { orderAnnotationsOf } from "#properties/harness/engine/objects/tools.ts"
@@ -40,11 +41,10 @@ const bodyOf = (kind: string, keys: ReadonlyArray<string>): object => {
     case "RuntimeClass":
       return { apiVersion: "node.k8s.io/v1", handler: "runc" }
     case "PersistentVolumeClaim":
-      // A class of its own leaves the volumes of the default class in their zones.
       return {
         spec: {
           accessModes: ["ReadWriteMany"],
-          storageClassName: "plimsoll-shared",
+          storageClassName: placeholderClass,
           resources: { requests: { storage: "1Gi" } }
         }
       }

@@ -1,10 +1,11 @@
 /** Runs an input with a script, and describes what happened in terms of the application. */
 import type { Line } from "#model/events.ts"
-import type { RequirementName, Warning } from "#model/events/steps.ts"
+import type { RequirementName, Step, Warning } from "#model/events/steps.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
 import { problemsOf } from "#properties/application.ts"
 import { independentProblems, type PropertyProblem } from "#properties/application/accepted.ts"
 import { Availability, type Replicas, type Requests } from "#properties/application/availability.ts"
+import { blockedCronJobs } from "#properties/application/jobs.ts"
 import { backendsOf, type Now, type Problem, slicesOf } from "#properties/application/problems.ts"
 import { closedPorts } from "#properties/application/requests/paths.ts"
 import { RunWarnings } from "#properties/application/warnings.ts"
@@ -33,6 +34,8 @@ export interface Placed {
   readonly subject: string
   /** The node of each of its pods. Empty for a DaemonSet, for which no node is worse than another. */
   readonly nodes: ReadonlyArray<string>
+  /** The zone of each of these nodes. */
+  readonly zones: ReadonlyArray<string>
   /** The workload itself, or those behind the Service. */
   readonly workloads: ReadonlyArray<string>
 }
@@ -51,6 +54,8 @@ export interface Outcome {
   readonly began_ms: ReadonlyArray<number>
   /** What each disruptive step was about to do when it began, by its number. */
   readonly effects: Readonly<Record<number, StepEffect | undefined>>
+  /** The types of the steps that had something to act on. */
+  readonly effectiveSteps: ReadonlyArray<Step["type"]>
   /** The ports of Services that no client called, because NetworkPolicies close them. */
   readonly closedPorts: ReadonlyArray<string>
   readonly workarounds: ReadonlyArray<{ readonly subject: string; readonly reference: string }>
@@ -79,6 +84,9 @@ export interface TrialOptions {
   readonly signal?: AbortSignal | undefined
 }
 
+/** How the resilience table shows a CronJob that a lost node blocks. */
+const stuckJob: Replicas = { before: 1, fewest: 0, outage_ms: 0, isStuck: true }
+
 const violationOf = (broken: Broken): Violation => {
   const [subject] = broken.objects
   return { broken, subject: subject && refText(subject), field: broken.field }
@@ -98,6 +106,7 @@ const placementIn = (now: Now): ReadonlyArray<Placed> => {
     workloads: (backendsOf(service, now) ?? []).map(nameOf)
   }))
   return [...workloads, ...services]
+    .map((placed) => ({ ...placed, zones: placed.nodes.map((node) => state.zoneOf(node) ?? "") }))
 }
 
 /** A run reports one problem that outlasted its deadline. The problems that do not follow from it did so too. */
@@ -127,6 +136,7 @@ export function* slicedTrial(input: RunInput, options: TrialOptions = {}): Slice
     [[], [], []]
   const warnings: Array<Warning> = []
   const effects: Record<number, StepEffect | undefined> = {}
+  const cronJobs = new Map<string, Replicas>()
   let isPartlyDeployed = false
   let missedTurn: string | undefined
   let panic: Broken | undefined
@@ -143,9 +153,12 @@ export function* slicedTrial(input: RunInput, options: TrialOptions = {}): Slice
       fields.onEvent(line)
       record?.(line)
       if (event.type === "step.ended" && entity === "0") isPartlyDeployed = event.subject !== undefined
-      if (event.type === "step.began") effects[Number(entity)] = effectOf(event.step, state, input.topology.workers)
+      if (event.type === "step.began") effects[Number(entity)] = effectOf(event.step, state)
       if (event.type === "step.ended" && script.steps[Number(entity) - 1]?.type === "steer") {
         if (event.outcome !== "ok") missedTurn ??= event.message
+      }
+      if (event.type === "step.ended" && event.outcome === "unsettled") {
+        for (const { subject } of blockedCronJobs(state)) cronJobs.set(subject, stuckJob)
       }
       if (event.type === "step.began") began_ms[Number(entity)] = at_ms
       else if (event.type === "step.rejected" && entity === "0") rejections.push(event)
@@ -168,6 +181,7 @@ export function* slicedTrial(input: RunInput, options: TrialOptions = {}): Slice
     placement: placementIn(now), isStopped: !run.isOver, isPartlyDeployed, effects,
     fieldUses: fields.uses,
     closedPorts: closedPorts(state.network), ...missedTurn && { missedTurn },
-    replicas: [...availability.replicas], requests: [...availability.requests]
+    effectiveSteps: [...availability.effectiveSteps],
+    replicas: [...availability.replicas, ...cronJobs], requests: [...availability.requests]
   }
 }

@@ -38,7 +38,7 @@ export type NodeGroup = typeof NodeGroup.Type
 
 const providedKinds =
   ["Secret", "ConfigMap", "ServiceAccount", "PersistentVolumeClaim", "PersistentVolume",
-    "PriorityClass", "RuntimeClass"]
+    "PriorityClass", "RuntimeClass", "StorageClass", "Namespace"]
 const Provided = Schema.String.check(Schema.isPattern(new RegExp(`^(?:${providedKinds.join("|")})/[^/]+$`, "u"),
   { expected: `KIND/NAME with one of the kinds ${providedKinds.join(", ")}` }))
 

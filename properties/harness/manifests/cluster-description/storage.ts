@@ -1,11 +1,13 @@
 /** The StorageClasses that a cluster for some manifests comes with. */
 import { Predicate, Schema } from "effect"
 import { allowedTerms } from "#impl/controller/allowed-topologies.ts"
+import type { Warning } from "#model/events/steps.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
 import { driver, inOneZone, noProvisioner } from "#model/objects/volume-constants.ts"
 import { type Demand, fieldOf, podSpecOf } from "#properties/harness/engine/objects/demand.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
+import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
 
 const listAt = (value: unknown, path: string): ReadonlyArray<unknown> => [fieldOf(value, path) ?? []].flat()
 const classOf = (claim: unknown): unknown => fieldOf(claim, "spec.storageClassName") ?? undefined
@@ -86,15 +88,35 @@ export const withSimulatedDriver = (object: ManifestObject): ManifestObject => {
   return object.kind === "StorageClass" && isProvisioned ? simulatedClass(object) : object
 }
 
+const claimsOf = (object: ManifestObject): ReadonlyArray<unknown> => {
+  if (object.kind === "PersistentVolumeClaim") return [object]
+  const templates = object.kind === "StatefulSet" ? listAt(object, "spec.volumeClaimTemplates") : []
+  const volumes = listAt(podSpecOf(object), "volumes")
+  return [...templates, ...volumes.flatMap((volume) => listAt(volume, "ephemeral.volumeClaimTemplate"))]
+}
+
+/** The class of the PVCs that Plimsoll supplies. It leaves the volumes of the default class in their zones. */
+export const placeholderClass = "plimsoll-shared"
+
+const assumedClassWarning = (name: string, objects: ReadonlyArray<ManifestObject>): Warning => ({
+  id: "manifest.assumed-object",
+  subject: subjectOf(objects.find((object) => claimsOf(object).map(classOf).includes(name))!),
+  message: `it needs the StorageClass "${name}", which the manifests lack and Plimsoll supplied; `
+    + `if the platform has it, list StorageClass/${name} under provides in --cluster`
+})
+
+interface Classes {
+  readonly objects: ReadonlyArray<ManifestObject>
+  readonly notes: ReadonlyArray<string>
+  readonly warnings: ReadonlyArray<Warning>
+}
+
 /** A volume stays in one zone, as a cloud's disk does, unless a claim of its class is for many nodes. */
 export const storageClassesFor = (
-  objects: ReadonlyArray<ManifestObject>
-): { readonly objects: ReadonlyArray<ManifestObject>; readonly notes: ReadonlyArray<string> } => {
+  objects: ReadonlyArray<ManifestObject>, provides: ReadonlyArray<string> = []
+): Classes => {
   const ofKind = (kind: string): ReadonlyArray<ManifestObject> => objects.filter((one) => one.kind === kind)
-  const claims = [...ofKind("PersistentVolumeClaim"),
-    ...ofKind("StatefulSet").flatMap((one) => listAt(one, "spec.volumeClaimTemplates")),
-    ...objects.flatMap((object) => listAt(podSpecOf(object), "volumes"))
-      .flatMap((volume) => listAt(volume, "ephemeral.volumeClaimTemplate"))]
+  const claims = objects.flatMap(claimsOf)
   const defined = ofKind("StorageClass").map(({ metadata }) => metadata.name)
   const hasDefault = ofKind("StorageClass").some((one) => one.metadata.annotations?.[defaultClassAnnotation] === "true")
   const defaultName = hasDefault ? undefined : defined.includes("standard") ? "plimsoll-default" : "standard"
@@ -110,6 +132,8 @@ export const storageClassesFor = (
   })
   return {
     objects: [...defaultName === undefined ? [] : [defaultName], ...missing].map(make),
+    warnings: missing.filter((name) => name !== placeholderClass && !provides.includes(`StorageClass/${name}`))
+      .map((name) => assumedClassWarning(name, objects)),
     notes: missing.map((name) => `the manifests use the StorageClass ${name} and do not define it, so it was created`)
   }
 }

@@ -217,5 +217,6 @@ export const argoApplication = (declaration: Manifest): Declared => {
     return synced([...managedNamespace(declaration, manifests), ...manifests], object, context)
   }
   const isOwn = cluster === "in-cluster" || cluster.startsWith(ownServer)
-  return { dependsOn: [], namespace, cluster: isOwn ? undefined : cluster, render }
+  const createsNamespace = syncOptionsOf(object).includes("CreateNamespace=true")
+  return { dependsOn: [], namespace, createsNamespace, cluster: isOwn ? undefined : cluster, render }
 }

@@ -66,6 +66,8 @@ export const synced = (manifests: Manifests, application: ManifestObject, contex
     tool: "Argo CD",
     method: methodIn(options),
     skipsUnchanged: options.includes("ApplyOutOfSyncOnly=true"),
+    skipsValidation: options.includes("Validate=false"),
+    prunesLast: options.includes("PruneLast=true"),
     ignoredPaths: rules
       .filter((rule) => isIgnoring(rule, object))
       .flatMap((rule) => ignoredPathsOf(rule, object, manifests, context)),

@@ -10,12 +10,12 @@ import {
   enterRepository,
   git,
   helmRelease,
-  kustomization,
+  kustomizationInDefault,
   repoURL,
   sourceRef,
   yaml
 } from "#properties/testing/gitops.ts"
-import { annotated, budget, hookJob, manifest, workload } from "#properties/testing/manifest-check.ts"
+import { annotated, budget, hookJob, manifest, service, workload } from "#properties/testing/manifest-check.ts"
 
 const directory = copyOfCases("releases")
 
@@ -52,7 +52,7 @@ it.each([
   [{}, 1],
   [{ "kustomize.toolkit.fluxcd.io/ssa": "IfNotPresent" }, 0]
 ])("a changed Job under Flux with %j gives %i", async (annotations, status) => {
-  enter(kustomization("app"), workload("web"), annotated(hookJob("", ["true"]), annotations))
+  enter(kustomizationInDefault("app"), workload("web"), annotated(hookJob("", ["true"]), annotations))
   edit("app/all.yaml", "busybox", "busybox:2")
   expect(await statusOf("--from", "HEAD")).toBe(status)
 })
@@ -82,12 +82,12 @@ it.each([
 })
 
 it("Flux waits for an unused PVC, unless it does not wait or the PVC's class is unknown", async () => {
-  enter(kustomization("app", { wait: true }), workload("web"), claim())
+  enter(kustomizationInDefault("app", { wait: true }), workload("web"), claim())
   expect(await statusOf()).toBe(1)
   writeFileSync("app/all.yaml", yaml(workload("web"), claim({ storageClassName: "unknown" })))
   expect(await check()).toMatchObject({ status: 0, stdout: expect.stringContaining("[run.assumed-binding]") })
   writeFileSync("app/all.yaml", yaml(workload("web"), claim()))
-  writeFileSync("cluster/all.yaml", yaml(kustomization("app")))
+  writeFileSync("cluster/all.yaml", yaml(kustomizationInDefault("app")))
   expect(await statusOf()).toBe(0)
 })
 
@@ -108,7 +108,7 @@ it.each([
   [true, 1],
   [false, 0]
 ])("a failing Job under Flux with wait: %j gives %i", async (wait, status) => {
-  enter(kustomization("app", { wait }), workload("web"), hookJob("", ["false"]))
+  enter(kustomizationInDefault("app", { wait }), workload("web"), hookJob("", ["false"]))
   expect(await statusOf()).toBe(status)
 })
 
@@ -122,22 +122,52 @@ it("a custom object cannot be beside the release that brings its CRD", async () 
   })
   const widget = manifest("example.com/v1", "Widget", "one")
   enterRepository({
-    "cluster/all.yaml": yaml(kustomization("app")),
-    "app/all.yaml": yaml(widget, kustomization("operator")),
+    "cluster/all.yaml": yaml(kustomizationInDefault("app")),
+    "app/all.yaml": yaml(widget, kustomizationInDefault("operator")),
     "operator/all.yaml": yaml(definition, workload("operator"))
   })
   expect(await check()).toMatchObject({ status: 1, stdout: expect.stringContaining("its CRD comes only later") })
   writeFileSync(
     "cluster/all.yaml",
-    yaml(kustomization("operator"), kustomization("app", { dependsOn: [{ name: "operator" }] }))
+    yaml(kustomizationInDefault("operator"), kustomizationInDefault("app", { dependsOn: [{ name: "operator" }] }))
   )
   writeFileSync("app/all.yaml", yaml(widget))
   expect(await statusOf()).toBe(0)
 })
 
+it.each([
+  ["-1", 1],
+  ["0", 0]
+])("an HPA in wave %s, whose target is in wave 0, gives %i", async (wave, status) => {
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" }
+  const autoscaler = manifest("autoscaling/v2", "HorizontalPodAutoscaler", "web", { scaleTargetRef, maxReplicas: 2 })
+  const web = workload("web", { container: { resources: { requests: { cpu: "100m" } } } })
+  enter(argo(), annotated(autoscaler, { "argocd.argoproj.io/sync-wave": wave }), web, hookJob("post-install", ["true"]))
+  expect(await statusOf()).toBe(status)
+})
+
+it.each([
+  [[], 1],
+  [["PruneLast=true"], 0]
+])("a renamed workload under Argo CD with %j gives %i", async (syncOptions, status) => {
+  const labels = { tier: "front" }
+  const objects = (name) => [workload(name, { labels }), service("web", labels), hookJob("post-install", ["true"])]
+  enter(argo({ syncPolicy: { syncOptions } }), ...objects("old"))
+  writeFileSync("app/all.yaml", yaml(...objects("new")))
+  expect(await statusOf("--from", "HEAD")).toBe(status)
+})
+
+it.each([
+  [[], 1],
+  [["CreateNamespace=true"], 0]
+])("a new namespace under Argo CD with %j and --strict gives %i", async (syncOptions, status) => {
+  enter(argo({ destination: { namespace: "shop" }, syncPolicy: { syncOptions } }), workload("web"))
+  expect(await statusOf("--strict")).toBe(status)
+})
+
 describe("a counterexample", () => {
   it("follows its pod, is inconclusive without one, and holds after the fix", async () => {
-    enter(kustomization("app"), workload("web"), budget("web"))
+    enter(kustomizationInDefault("app"), workload("web"), budget("web"))
     const { status, stdout } = await check("--fail-fast")
     expect([status, /Deployment web .* blocked \[\d]/.test(stdout)]).toEqual([2, true])
     const text = readFileSync("plimsoll-out/app.drain-finishes.scenario.yaml", "utf8")
@@ -156,14 +186,14 @@ describe("a counterexample", () => {
   })
 
   it("of an upgrade keeps its old commit, and takes the new version from the repository", async () => {
-    enter(kustomization("app"), workload("web"))
+    enter(kustomizationInDefault("app"), workload("web"))
     writeFileSync("app/all.yaml", yaml(recreated))
     expect(await statusOf("--from", "HEAD")).toBe(1)
     git("commit -am second")
     expect((await run("app.step-succeeds")).status).toBe(1)
-    writeFileSync("cluster/all.yaml", yaml(kustomization("app", { force: true })))
+    writeFileSync("cluster/all.yaml", yaml(kustomizationInDefault("app", { force: true })))
     expect((await run("app.step-succeeds")).status).toBe(0)
-    writeFileSync("cluster/all.yaml", yaml(kustomization("app", { suspend: true })))
+    writeFileSync("cluster/all.yaml", yaml(kustomizationInDefault("app", { suspend: true })))
     expect((await run("app.step-succeeds")).status).toBe(5)
   })
 })

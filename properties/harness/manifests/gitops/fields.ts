@@ -54,7 +54,7 @@ const helmRelease: KnownFields = {
     "{postRenderStrategy,releaseName,suspend,targetNamespace,values}",
     "{commonMetadata.{annotations,labels},dependsOn.{name,namespace},kubeConfig.{configMapRef,secretRef}.name}",
     "{install,upgrade}.{crds,disableHooks,disableWait,disableWaitForJobs,serverSideApply}",
-    "{install.{disableSchemaValidation,skipCRDs},upgrade.force}",
+    "{install.{createNamespace,disableSchemaValidation,skipCRDs},upgrade.force}",
     `postRenderers.kustomize.{images.${image},patches.{patch,target.${selector}}}`,
     "postRenderers.kustomize.{patchesJson6902,patchesStrategicMerge}",
     "valuesFrom.{kind,literal,name,optional,targetPath,valuesKey}"
@@ -63,7 +63,7 @@ const helmRelease: KnownFields = {
     "{chart.{metadata,spec.{interval,reconcileStrategy,verify}},kubeConfig.secretRef.key}",
     "{driftDetection,interval,maxHistory,persistentClient,rollback,storageNamespace,uninstall,waitStrategy}",
     "{install,upgrade}.{disableOpenAPIValidation,disableTakeOwnership,remediation,strategy}",
-    "{install.{createNamespace,replace},upgrade.{chartNameChangeStrategy,cleanupOnFail,disableSchemaValidation}}",
+    "{install.replace,upgrade.{chartNameChangeStrategy,cleanupOnFail,disableSchemaValidation}}",
     "test.{filters,ignoreFailures,timeout}"
   ],
   assumed: {
@@ -159,13 +159,13 @@ const helmfileRelease: KnownFields = {
   understood: [
     "{apiVersions,args,chart,condition,directory,force,forceConflicts,installed,kubeContext,kubeVersion,name}",
     "{namespace,needs,repositories,serverSide,set,setString,skipCRDs,skipSchemaValidation,syncArgs,values,version}",
-    "{wait,waitForJobs}",
+    "{createNamespace,wait,waitForJobs}",
     // helmfile renders a release with one of these itself, or has applied it.
     "{dependencies,forceNamespace,hooks,jsonPatches,postRenderer,postRendererArgs,secrets,strategicMergePatches}",
     "{transformers,inherit,valuesPathPrefix,{condition,installed,set,values,verify,wait}Template}"
   ],
   inert: [
-    "{atomic,cascade,chartPath,cleanupOnFail,createNamespace,deleteTimeout,deleteWait,description,devel,diffArgs}",
+    "{atomic,cascade,chartPath,cleanupOnFail,deleteTimeout,deleteWait,description,devel,diffArgs}",
     "{disableAutoDetectedKubeVersionForDiff,disableOpenAPIValidation,disableValidation,disableValidationOnInstall}",
     "{historyMax,insecureSkipTLSVerify,keyring,labels,missingFileHandler,missingFileHandlerConfig,plainHttp}",
     "{rollbackOnFailure,skipDeps,skipRefresh,suppressDiff,suppressOutputLineRegex,syncReleaseLabels,takeOwnership}",
@@ -207,7 +207,7 @@ export const annotationsByTool: Readonly<Partial<Record<ToolName, Readonly<Recor
   Flux: { "kustomize.toolkit.fluxcd.io/": "{force,prune,reconcile,ssa,substitute,decrypt,checksum,name,namespace}" }
 }
 
-/** Argo CD's sync options. Those from `Validate` on cannot affect what is deployed. */
+/** Argo CD's sync options. Those from `ClientSideApplyMigration` on change nothing in a run. */
 export const syncOptionNames =
   "{ApplyOutOfSyncOnly,CreateNamespace,Delete,Force,Prune,Replace,RespectIgnoreDifferences,ServerSideApply,Validate," +
-  "ClientSideApplyMigration,FailOnSharedResource,PruneLast,PrunePropagationPolicy,SkipDryRunOnMissingResource}"
+  "PruneLast,SkipDryRunOnMissingResource,ClientSideApplyMigration,FailOnSharedResource,PrunePropagationPolicy}"

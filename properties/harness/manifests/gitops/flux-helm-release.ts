@@ -200,5 +200,10 @@ const render = (declaration: Manifest, namespace: string, context: Context): Man
 
 export const fluxHelmRelease = (declaration: Manifest): Declared => {
   const namespace = textAt(declaration.object, "spec.targetNamespace") ?? namespaceOf(declaration)
-  return { ...fluxDeclared(declaration), namespace, render: (context) => render(declaration, namespace, context) }
+  return {
+    ...fluxDeclared(declaration),
+    namespace,
+    createsNamespace: fieldOf(declaration.object, "spec.install.createNamespace") === true,
+    render: (context) => render(declaration, namespace, context)
+  }
 }

@@ -129,6 +129,7 @@ const specOf = (release: unknown, state: unknown, { environment = "default" }: C
   return {
     apiVersions,
     kubeVersion,
+    createNamespace: fieldOf(state, "helmDefaults.createNamespace"),
     ...Object.fromEntries(defaults),
     ...own,
     repositories,
@@ -276,6 +277,7 @@ export const helmfileRelease = (declaration: Manifest): Declared => {
     cluster,
     isDisabled: fieldOf(spec, "installed") === false,
     namespace: metadata.namespace,
+    createsNamespace: fieldOf(spec, "createNamespace") !== false,
     render: (context) => deployedByHelm(render(declaration, context), spec)
   }
 }

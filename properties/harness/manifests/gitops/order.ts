@@ -60,6 +60,17 @@ export const predecessorsOf = (releases: Releases): ReadonlyMap<string, Readonly
   )
 }
 
+/** The releases that depend on this one, or that it declares. */
+export const successorsOf = (
+  release: Release,
+  all: Releases,
+  predecessors: ReadonlyMap<string, ReadonlySet<Release>>
+): Releases =>
+  all.filter(
+    (other) =>
+      other !== release && (predecessors.get(other.name)!.has(release) || lineageOf(other, all).includes(release))
+  )
+
 /** A tool waits for ever for a dependency that is not declared. One from outside the input counts as not rendered. */
 export const withAbsentDependencies = (releases: Releases): Releases => {
   const absent = new Map<string, Release>()
@@ -114,10 +125,7 @@ const lateDefinitionsFor = (
   predecessors: ReadonlyMap<string, ReadonlySet<Release>>,
   roots: Manifests
 ): ((object: ManifestObject) => Release | undefined) => {
-  const later = all.filter(
-    (other) =>
-      other !== release && (predecessors.get(other.name)!.has(release) || lineageOf(other, all).includes(release))
-  )
+  const later = successorsOf(release, all, predecessors)
   const others = all.filter((other) => !later.includes(other) && other.isElsewhere !== true)
   const isUnknown = others.some(({ unrendered }) => unrendered !== undefined)
   if (later.length === 0 || isUnknown || syncOptionsOf(release.declaration.object).includes(skipsDryRun))

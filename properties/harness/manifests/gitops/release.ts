@@ -59,6 +59,8 @@ export interface Declared {
   readonly isDisabled?: boolean
   /** The namespace of its objects. Undefined if they may be in any. */
   readonly namespace: string | undefined
+  /** True if its tool creates that namespace. */
+  readonly createsNamespace?: boolean
   /** Throws BadInput, which gives the reason for which the release is not rendered. */
   readonly render: (context: Context) => Manifests
 }

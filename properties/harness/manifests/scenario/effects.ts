@@ -73,5 +73,7 @@ export const lostEffects = (aimed: ReadonlyArray<AimedStep>, { effects }: Outcom
     if (effect.affected.length > 0) return []
     if (step.type === "drain")
       return { number, isDemanded: mustAffect, message: `the drain of ${effect.place} evicted no pod` }
-    return mustAffect ? { number, isDemanded: true, message: `the ${step.type} step affected no workload` } : []
+    const isFault = effect.place !== undefined && step.type !== "avoid"
+    if (!mustAffect && !isFault) return []
+    return { number, isDemanded: mustAffect, message: `the ${step.type} step affected no workload` }
   })

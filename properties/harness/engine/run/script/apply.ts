@@ -9,7 +9,7 @@ import { isAccepted as isKnown } from "#properties/application/accepted.ts"
 import { settingsOf, withoutMarks } from "#properties/harness/engine/objects/marks.ts"
 import { hookOf, isHook, methodOf, toolOf } from "#properties/harness/engine/objects/tools.ts"
 import { forcedWarning } from "#properties/harness/engine/run/script/conflicts.ts"
-import { prunedObjects } from "#properties/harness/engine/run/script/prune.ts"
+import { prunedObjects, prunedWith } from "#properties/harness/engine/run/script/prune.ts"
 import { decodedField, type Rejection, rejectionOf } from "#properties/harness/engine/run/script/rejection.ts"
 import {
   type Action,
@@ -84,18 +84,22 @@ export class Applier {
   readonly #definitions: Array<ScriptObject> = []
   #isInstalled = false
 
-  /** Applies the objects, and journals those that are refused. The first call installs, and later ones upgrade. */
-  apply(objects: ReadonlyArray<ScriptObject>, stage: Stage): Action<Applied> {
+  /**
+   * Applies the objects, and journals those that are refused. The first call installs, and later ones upgrade. With
+   * `prunes`, each release deletes its old objects when its tool does, and `prune` deletes the rest.
+   */
+  apply(objects: ReadonlyArray<ScriptObject>, stage: Stage, prunes = false): Action<Applied> {
     this.define(objects)
     // A step of a real controller's trial must not wait.
     if (stage.script.isLive === true) return this.#all(objects, stage)
     const operation = this.#isInstalled ? "upgrade" : "install"
     this.#isInstalled ||= !objects.every(comesFirst)
+    const stale = prunes ? prunedObjects(this.#applied.values(), objects) : []
     return inReleases(objects, (own) => {
       // In an upgrade, the old version has brought the CRD.
       const stopped = operation === "install" ? lateDefinitionIn(own) : undefined
       if (stopped !== undefined) return Effect.succeed({ isAccepted: true, warnings: [], stopped })
-      return this.#inWaves(wavesOf(own, operation), stage)
+      return this.#inWaves(wavesOf(own, operation, prunedWith(own, stale)), stage)
     })
   }
 
@@ -107,11 +111,13 @@ export class Applier {
         const replaced = applied.filter(
           (object) => !comesFirst(object) && (hookOf(object)?.isDeletedBefore || methodOf(object) === "recreate")
         )
+        yield* this.#remove(wave.prunedBefore)
         const undeleted = yield* this.#delete([...deleted, ...replaced], stage)
         if (undeleted !== undefined) return { isAccepted: true, warnings, stopped: undeleted }
         const result = yield* this.#all(applied, stage)
         warnings.push(...result.warnings)
         if (!result.isAccepted) return { isAccepted: false, warnings }
+        yield* this.#remove(wave.prunedAfter)
         for (const object of awaited) {
           const rerun = Effect.andThen(this.#delete([object], stage), this.#all([object], stage))
           const stopped = yield* awaitHealth(object, stage, rerun)
@@ -133,11 +139,16 @@ export class Applier {
     return [...this.#applied.values()].some((last) => equal(last, object))
   }
 
-  /** Deletes the objects that earlier calls applied and `objects` lacks, without waiting for them to go away. */
+  /** Deletes the objects that earlier calls applied and `objects` lacks. */
   prune(objects: ReadonlyArray<ScriptObject>): Action {
+    return Effect.suspend(() => this.#remove(prunedObjects(this.#applied.values(), objects)))
+  }
+
+  /** Deviates: Argo CD waits until the pruned objects of a wave are gone. */
+  #remove(pruned: ReadonlyArray<ScriptObject>): Action {
     return Effect.gen({ self: this }, function* () {
       const client = yield* Client
-      for (const { apiVersion, kind, metadata } of prunedObjects(this.#applied.values(), objects)) {
+      for (const { apiVersion, kind, metadata } of pruned) {
         const { name, namespace = "" } = metadata
         const resource = locate(apiVersion, kind, this.#definitions)?.resource as Resource
         this.#applied.delete(`${resource}/${namespace}/${name}`)

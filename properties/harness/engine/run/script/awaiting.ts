@@ -3,8 +3,12 @@ import { Effect } from "effect"
 import { Client } from "#impl/client.ts"
 import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import type { Resource } from "#model/kinds.ts"
+import { builtInResourceOf } from "#model/kinds/catalogue.ts"
+import { missingReplicas, unfinishedRollouts } from "#properties/application/problems.ts"
+import { isKept } from "#properties/application/state.ts"
+import { type Health, healthy } from "#properties/harness/engine/objects/health.ts"
 import { annotationsOf, lateDefinitionKey, mayBind, releaseOf } from "#properties/harness/engine/objects/marks.ts"
-import { hookOf, isHook } from "#properties/harness/engine/objects/tools.ts"
+import { hookOf, isHook, toolOf } from "#properties/harness/engine/objects/tools.ts"
 import {
   type Action,
   type Ending,
@@ -13,7 +17,7 @@ import {
   type Stage,
   until
 } from "#properties/harness/engine/run/script/stage.ts"
-import { healthOf, lacksConsumer } from "#properties/harness/engine/run/script/waves.ts"
+import { lacksConsumer } from "#properties/harness/engine/run/script/waves.ts"
 
 export const subjectOf = ({
   kind,
@@ -48,20 +52,37 @@ export const bindingWarnings = (object: ScriptObject, stage: Stage): ReadonlyArr
   return [{ id: "run.assumed-binding", subject: subjectOf(object), message }]
 }
 
+/** An object that is gone counts as healthy, because a time to live may remove a Job as soon as it ends. */
+const healthOf = (object: ScriptObject, stage: Stage): Health => {
+  const { state, world } = stage
+  const { name, namespace = "" } = object.metadata
+  const resource = builtInResourceOf(object.apiVersion, object.kind)
+  const live = isKept(resource) ? state.get(resource, namespace, name) : undefined
+  if (live === undefined || mayBind(object)) return healthy
+  const now = { state, at_ms: world.now_ms, uncheckedServices: [] }
+  const problems = state.workloads.some((workload) => workload === live)
+    ? [...unfinishedRollouts(now), ...missingReplicas(now)]
+    : []
+  const isRolledOut = !problems.some((problem) => problem?.subject === subjectOf(object))
+  const health = toolOf(object).healthCheckOf(object)(live, isRolledOut)
+  return lacksConsumer(object, stage) ? { ...health, obstacle: unusedClaim } : health
+}
+
 /** Returns an ending unless the object becomes healthy. The application's properties explain one that is stuck. */
 export const awaitHealth = (object: ScriptObject, stage: Stage, rerun: Action<unknown>): Action<Ending | undefined> => {
   const { script, state, world } = stage
   const isUndisturbed = (): boolean => world.faultsInForce.length === 0 && state.steps.size === 1
   return Effect.gen(function* () {
     for (let run = 1; ; run++) {
-      if (!(yield* until(() => healthOf(object, stage) !== "progressing", script.deadline_ms))) {
-        if (lacksConsumer(object, stage) && isUndisturbed()) {
-          return { outcome: "failed", ...stoppedBy(object, unusedClaim) } as const
+      if (!(yield* until(() => healthOf(object, stage).status !== "progressing", script.deadline_ms))) {
+        const { field, obstacle } = healthOf(object, stage)
+        if (obstacle !== undefined && isUndisturbed()) {
+          return { outcome: "failed", ...stoppedBy(object, obstacle), ...(field && { field }) } as const
         }
         const stopped = stoppedBy(object, isHook(object) ? "the hook has not ended" : "its wave is not healthy")
         return { outcome: "unsettled", ...stopped, unexercised: stopped.message } as const
       }
-      if (healthOf(object, stage) === "healthy") return undefined
+      if (healthOf(object, stage).status === "healthy") return undefined
       if (run === hookRuns_max || state.steps.has("0")) {
         return { outcome: "failed", ...stoppedBy(object, "it failed") } as const
       }

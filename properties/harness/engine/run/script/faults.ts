@@ -13,14 +13,22 @@ export type FaultStep =
 export const durationOf = (step: Step): number | undefined => "for_ms" in step ? step.for_ms
   : step.type === "inject" && "duration_ms" in step.fault ? step.fault.duration_ms : undefined
 
-export const faultsOf = (step: FaultStep, { topology, world }: Stage): ReadonlyArray<FaultBody> => {
+/** The initial workers of the zone, and those that the autoscaler has added. */
+const machinesIn = (zone: string, { state, topology, world }: Stage): ReadonlyArray<string> => {
+  const initial = topology.workers.filter((worker) => worker.zone === zone).map(({ name }) => name)
+  const registered = [...world.machines.keys()].filter((name) => state.zoneOf(name) === zone)
+  return [...new Set([...initial, ...registered])]
+}
+
+export const faultsOf = (step: FaultStep, stage: Stage): ReadonlyArray<FaultBody> => {
+  const { topology, world } = stage
   const lasts = "for_ms" in step && step.for_ms !== undefined ? { duration_ms: step.for_ms } : {}
   const cutOff = (from: ReadonlyArray<string>): FaultBody => ({ ...lasts, type: "network.partition", from,
     to: [...world.machines.keys()].filter((name) => !from.includes(name)), oneWay: false })
   const powerLoss = (machine: string): FaultBody => ({ ...lasts, type: "machine.powerLoss", machine })
   switch (step.type) {
     case "loseNode": return [powerLoss(step.node)]
-    case "loseZone": return topology.workers.filter(({ zone }) => zone === step.zone).map(({ name }) => powerLoss(name))
+    case "loseZone": return machinesIn(step.zone, stage).map(powerLoss)
     case "partition": return [cutOff([step.node])]
     case "killContainers": return [{ type: "containers.kill", machine: step.node }]
     case "loseControlPlane": return [cutOff(controlPlane(topology))]

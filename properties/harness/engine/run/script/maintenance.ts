@@ -4,7 +4,7 @@
  */
 import { Effect } from "effect"
 import { Client } from "#impl/client.ts"
-import { messageOf } from "#impl/client/errors.ts"
+import { messageOf, reasonOf } from "#impl/client/errors.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { acceptedNow } from "#properties/application.ts"
@@ -30,25 +30,36 @@ export const avoid = (node: string): Action => retried(Effect.gen(function*() {
 /** After this many refusals, a drain leaves behind a pod whose problem is accepted, so that later steps take place. */
 const acceptedRefusals_max = 12
 
-const isAcceptedBlock = (pod: Pod, { script: { accepted, uncheckedServices = [] }, state, world }: Stage): boolean =>
-  followsFrom(evictionProblem(pod, state, ""), acceptedNow({ state, at_ms: world.now_ms, uncheckedServices }, accepted))
+const isAcceptedBlock = (pod: Pod, node: string, { script, state, world }: Stage): boolean => {
+  const now = { state, at_ms: world.now_ms, uncheckedServices: script.uncheckedServices ?? [] }
+  return followsFrom(evictionProblem(pod, node, state, ""), acceptedNow(now, script.accepted))
+}
 
-const evict = Effect.fnUntraced(function*(pod: Pod, node: string, stage: Stage) {
-  const { name, namespace, uid } = pod.metadata
+/**
+ * After a 429, kubectl tries the pod that has the name by then, on whichever node. It fails at any other error, and
+ * the operator's next drain lists the pods of the node again.
+ */
+const evict = Effect.fnUntraced(function*(listed: Pod, node: string, stage: Stage) {
+  const { name, namespace } = listed.metadata
   const client = yield* Client
-  const isGone = (): boolean => stage.state.get("pods", namespace, name)?.metadata.uid !== uid
-  let last = ""
-  for (let refusals = 1; !isGone(); refusals++) {
+  const current = (): Pod | undefined => stage.state.get("pods", namespace, name)
+  let reported = ""
+  for (let refusals = 1; ; refusals++) {
+    const pod = current()
+    if (pod === undefined) return
+    const { uid } = pod.metadata
     const result = yield* Effect.result(client.evict(namespace, name))
-    if (result._tag === "Success") break
+    if (result._tag === "Success") return void (yield* until(() => current()?.metadata.uid !== uid))
+    if (result.failure._tag === "NotFound") return
     const causes = "status" in result.failure ? result.failure.status.details?.causes ?? [] : []
     const message = [messageOf(result.failure), ...causes.map((cause) => cause.message)].join(" ")
-    if (message !== last) stage.wrote({ type: "step.blocked", node, pod: `${namespace}/${name}`, message })
-    last = message
-    if (refusals >= acceptedRefusals_max && isAcceptedBlock(pod, stage)) return
+    const refusal = `${uid} ${message}`
+    if (refusal !== reported) stage.wrote({ type: "step.blocked", node, pod: `${namespace}/${name}`, message })
+    reported = refusal
+    if (refusals >= acceptedRefusals_max && isAcceptedBlock(pod, node, stage)) return
     yield* Effect.sleep(retry_ms)
+    if (reasonOf(result.failure) !== "TooManyRequests" && current()?.spec.nodeName !== node) return
   }
-  yield* until(isGone)
 })
 
 export const drain = (node: string, stage: Stage): Action => Effect.gen(function*() {

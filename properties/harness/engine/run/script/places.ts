@@ -1,4 +1,5 @@
 /** Finds the node or the zone that a step names by its workloads, and says what a step will affect. */
+import type { Effect } from "effect"
 import type { Step, Target } from "#model/events/steps.ts"
 import { type StepOf } from "#model/events/steps.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
@@ -7,6 +8,7 @@ import { groupBy } from "#properties/framework/group-by.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
+import { until } from "#properties/harness/engine/run/script/stage.ts"
 
 /** The nodes of each workload's running pods, by its subject. A node is listed once for each pod. */
 const nodesByWorkload = (state: ApplicationState): ReadonlyMap<string, ReadonlyArray<string>> => {
@@ -17,8 +19,8 @@ const nodesByWorkload = (state: ApplicationState): ReadonlyMap<string, ReadonlyA
 
 type Workers = Topology["workers"]
 
-const placeOf = (node: string, step: Step, workers: Workers): string =>
-  step.type === "loseZone" ? (workers.find(({ name }) => name === node)?.zone ?? "") : node
+const placeOf = (node: string, step: Step, state: ApplicationState): string =>
+  step.type === "loseZone" ? (state.zoneOf(node) ?? "") : node
 
 /** The node or the zone that a step aims at. */
 export const aimOf = (step: Step): string | undefined => {
@@ -43,6 +45,18 @@ const commonPlaces = (placesOfWorkloads: ReadonlyArray<ReadonlyArray<string>>): 
 
 export const subjectOfTarget = (target: Target): string => subjectOf({ kind: target.kind, metadata: target })
 
+const jobStart_max_ms = 120_000 // ASSUMED: a bound on the time to pull an image and attach a volume.
+const jobPoll_ms = 200
+
+/** A CronJob has a pod only for a moment, so a step that names its place by one waits until that pod runs. */
+export const awaitJobs = (step: Step, state: ApplicationState): Effect.Effect<unknown> => {
+  const targets = "placeOf" in step ? (step.placeOf ?? []) : []
+  const cronJobs = targets.filter(({ kind }) => kind === "CronJob").map(subjectOfTarget)
+  const isRunning = (subject: string): boolean =>
+    state.all("pods").some((pod) => pod.status.phase === "Running" && nameOf(state.rootOf(pod)) === subject)
+  return until(() => cronJobs.every(isRunning), jobStart_max_ms, jobPoll_ms)
+}
+
 export class Places {
   /** The place that stands for one that an earlier step preferred and did not get. */
   readonly #replacements = new Map<string, string>()
@@ -55,9 +69,9 @@ export class Places {
     if (!("placeOf" in step) || step.placeOf === undefined) return preferred === aim ? step : withAim(step, preferred)
     const nodes = nodesByWorkload(state)
     const placesOf = (target: Target): ReadonlyArray<string> =>
-      (nodes.get(subjectOfTarget(target)) ?? []).map((node) => placeOf(node, step, workers))
+      (nodes.get(subjectOfTarget(target)) ?? []).map((node) => placeOf(node, step, state))
     const fitting = commonPlaces(step.placeOf.map(placesOf))
-    const candidates = fitting.length > 0 ? fitting : workers.map(({ name }) => placeOf(name, step, workers))
+    const candidates = fitting.length > 0 ? fitting : workers.map(({ name }) => placeOf(name, step, state))
     const place = candidates.includes(preferred) ? preferred : candidates[0]!
     if (aim !== "") this.#replacements.set(aim, place)
     return withAim(step, place)
@@ -88,7 +102,7 @@ export const disruptiveSteps: ReadonlySet<Step["type"]> = new Set([
 ])
 
 /** What the step is about to do, in the state in which it begins. */
-export const effectOf = (step: Step, state: ApplicationState, workers: Workers): StepEffect | undefined => {
+export const effectOf = (step: Step, state: ApplicationState): StepEffect | undefined => {
   if (!disruptiveSteps.has(step.type)) return undefined
   const nodes = nodesByWorkload(state)
   if ("target" in step) {
@@ -98,7 +112,7 @@ export const effectOf = (step: Step, state: ApplicationState, workers: Workers):
   const place = aimOf(step)
   const aims = step.type === "upgrade" ? step.nodes : [place]
   const placesOf = (subject: string): ReadonlyArray<string> =>
-    nodes.get(subject)!.map((node) => placeOf(node, step, workers))
+    nodes.get(subject)!.map((node) => placeOf(node, step, state))
   const affected = [...nodes.keys()]
     .filter((subject) => placesOf(subject).some((other) => aims.includes(other)))
     .filter((subject) => step.type !== "drain" || !subject.startsWith("DaemonSet "))

@@ -1,27 +1,21 @@
 /**
- * Divides a deployment into the waves that its tool applies one after the other, and says when one is over.
+ * Divides a deployment into the waves that its tool applies one after the other.
  * Deviates: Namespaces, definitions and StorageClasses come before every hook and wave.
  */
 import type { ScriptObject } from "#model/events/steps.ts"
-import { builtInResourceOf, isDefinition } from "#model/kinds/catalogue.ts"
-import { hasCondition } from "#model/objects/conditions.ts"
-import { isReady } from "#model/objects/pod/phase.ts"
-import { missingReplicas, unfinishedRollouts } from "#properties/application/problems.ts"
+import { isDefinition } from "#model/kinds/catalogue.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
-import {
-  isPreexisting,
-  mayBind,
-  type Operation,
-  releaseOf,
-  settingsOf
-} from "#properties/harness/engine/objects/marks.ts"
-import { hasHealth, hookOf, isHook, waveOf } from "#properties/harness/engine/objects/tools.ts"
+import { isPreexisting, type Operation, releaseOf, settingsOf } from "#properties/harness/engine/objects/marks.ts"
+import { hookOf, isHook, type PruneTime, toolOf, waveOf } from "#properties/harness/engine/objects/tools.ts"
 import type { Stage } from "#properties/harness/engine/run/script/stage.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 
 export interface Wave {
+  readonly prunedBefore: Objects
   readonly applied: Objects
+  /** These are pruned before the wait. */
+  readonly prunedAfter: Objects
   /** The next wave begins when these have succeeded or are ready. */
   readonly awaited: Objects
   /** The hooks that are deleted before this wave. */
@@ -30,7 +24,7 @@ export interface Wave {
   readonly isLast?: boolean
 }
 
-const emptyWave: Wave = { applied: [], awaited: [], deleted: [] }
+const emptyWave: Wave = { prunedBefore: [], applied: [], prunedAfter: [], awaited: [], deleted: [] }
 
 export const comesFirst = (object: ScriptObject): boolean =>
   object.kind === "Namespace" || object.kind === "StorageClass" || isDefinition(object) || isPreexisting(object)
@@ -51,15 +45,39 @@ const helmWaves = (hooks: Objects): ReadonlyArray<Wave> => [
   cleanupOf(hooks)
 ]
 
-/** Argo CD awaits each wave that another follows. Source: gitops-engine, pkg/sync/sync_context.go, Sync. */
-const argoWaves = (objects: Objects, isAwaitedLast: (object: ScriptObject) => boolean): ReadonlyArray<Wave> =>
-  [...groupBy(objects, waveOf)]
-    .sort(([a], [b]) => a - b)
-    .map(([, applied], index, all) => ({
+const prunedAt = (time: PruneTime, pruned: Objects): Objects =>
+  pruned.filter((object) => toolOf(object).pruneTimeOf(object) === time)
+
+const ascending = (waves: Iterable<number>): ReadonlyArray<number> => [...new Set(waves)].sort((a, b) => a - b)
+
+/**
+ * Argo CD awaits each wave that another follows, and prunes in the reverse order of the pruned objects' waves.
+ * Source: gitops-engine, pkg/sync/sync_context.go, Sync and getSyncTasks.
+ */
+const argoWaves = (
+  objects: Objects,
+  isAwaitedLast: (object: ScriptObject) => boolean,
+  pruned: Objects = []
+): ReadonlyArray<Wave> => {
+  const ofPruned = ascending(pruned.map(waveOf))
+  const reversedWaveOf = (object: ScriptObject): number => ofPruned.at(-1 - ofPruned.indexOf(waveOf(object)))!
+  const prunedByWave = new Map<number, Objects>(groupBy(prunedAt("before-wave", pruned), reversedWaveOf))
+  const prunedLast = prunedAt("after-waves", pruned)
+  if (prunedLast.length > 0) prunedByWave.set(Infinity, prunedLast)
+  const appliedByWave = groupBy(objects, waveOf)
+  const waves = ascending([...appliedByWave.keys(), ...prunedByWave.keys()])
+  return waves.map((wave) => {
+    const applied = appliedByWave.get(wave) ?? []
+    const isLast = wave === waves.at(-1)
+    return {
       ...emptyWave,
+      prunedBefore: prunedByWave.get(wave) ?? [],
       applied,
-      awaited: index < all.length - 1 ? applied : applied.filter(isAwaitedLast)
-    }))
+      prunedAfter: isLast ? prunedAt("after-apply", pruned) : [],
+      awaited: isLast ? applied.filter(isAwaitedLast) : applied
+    }
+  })
+}
 
 /** True if the operation ends only when the object is healthy. A scenario of release 0.4 has no settings. */
 const isWaitedFor = (object: ScriptObject, operation: Operation): boolean => {
@@ -79,10 +97,11 @@ const isUnmounted = ({ kind, metadata }: ScriptObject, objects: Objects): boolea
     .flatMap(({ spec }) => claimNamesOf(Object(spec).template?.spec ?? spec))
     .includes(metadata.name)
 
-/** Without hooks, waves and waiting, the objects keep their order. */
-export const wavesOf = (objects: Objects, operation: Operation): ReadonlyArray<Wave> => {
+/** Without hooks, waves and waiting, the objects keep their order. `pruned` has those of the old version only. */
+export const wavesOf = (objects: Objects, operation: Operation, pruned: Objects = []): ReadonlyArray<Wave> => {
   const rest = objects.filter((object) => !comesFirst(object))
-  if (!rest.some((object) => isHook(object) || waveOf(object) !== 0 || isWaitedFor(object, operation))) {
+  const hasOrder = rest.some((object) => isHook(object) || waveOf(object) !== 0 || isWaitedFor(object, operation))
+  if (!hasOrder && prunedAt("at-end", pruned).length === pruned.length) {
     return [{ ...emptyWave, applied: objects }]
   }
   const running = rest.filter((object) => !isHook(object) || !settingsOf(object)?.skipsHooksIn?.includes(operation))
@@ -96,7 +115,7 @@ export const wavesOf = (objects: Objects, operation: Operation): ReadonlyArray<W
     // If nothing follows, only what makes the tool fail matters.
     return isWaitedFor(object, operation) && (isFollowed || object.kind === "Job" || isUnmounted(object, rest))
   }
-  const synced = argoWaves(at("Sync"), isAwaitedLast)
+  const synced = argoWaves(at("Sync"), isAwaitedLast, pruned)
   return [
     { ...emptyWave, applied: objects.filter(comesFirst) },
     ...helmWaves(at(`pre-${operation}`)),
@@ -113,39 +132,3 @@ export const lacksConsumer = ({ kind, metadata: { name, namespace = "" } }: Scri
   kind === "PersistentVolumeClaim" &&
   state.get("persistentvolumeclaims", namespace, name)?.status.phase === "Pending" &&
   !state.all("pods").some((pod) => pod.metadata.namespace === namespace && claimNamesOf(pod.spec).includes(name))
-
-export type Health = "healthy" | "progressing" | "failed"
-
-/** A Job or pod that is gone counts as healthy, because a time to live may remove it as soon as it ends. */
-export const healthOf = (object: ScriptObject, { state, world }: Stage): Health => {
-  const { name, namespace = "" } = object.metadata
-  if (!hasHealth(object)) return "healthy"
-  switch (builtInResourceOf(object.apiVersion, object.kind)) {
-    case "persistentvolumeclaims": {
-      const isPending = state.get("persistentvolumeclaims", namespace, name)?.status.phase === "Pending"
-      return isPending && !mayBind(object) ? "progressing" : "healthy"
-    }
-    case "jobs": {
-      const job = state.get("jobs", namespace, name)
-      if (job === undefined || job.spec.suspend === true || hasCondition(job.status, "Complete")) return "healthy"
-      return hasCondition(job.status, "Failed") ? "failed" : "progressing"
-    }
-    case "pods": {
-      const pod = state.get("pods", namespace, name)
-      if (pod === undefined || pod.status.phase === "Succeeded" || (!isHook(object) && isReady(pod))) return "healthy"
-      return pod.status.phase === "Failed" ? "failed" : "progressing"
-    }
-    case "deployments":
-    case "statefulsets":
-    case "daemonsets":
-    case "replicasets": {
-      const now = { state, at_ms: world.now_ms, uncheckedServices: [] }
-      const problems = [...unfinishedRollouts(now), ...missingReplicas(now)]
-      return problems.some((problem) => problem?.subject === `${object.kind} ${namespace}/${name}`)
-        ? "progressing"
-        : "healthy"
-    }
-    default:
-      return "healthy"
-  }
-}

@@ -1,5 +1,5 @@
 /**
- * Sends one object to the API server, by the method of its tool, with strict field validation.
+ * Sends one object to the API server, by the method and with the field validation of its tool.
  * Deviates: A client-side apply remembers the last manifest itself, instead of in an annotation. Flux does not take
  * over the fields that kubectl has added.
  */
@@ -62,9 +62,13 @@ const withIgnoredFields = (write: Write): Action<ScriptObject> => {
   return Effect.catchTag(Effect.map(liveObject(write), withLiveValues), "NotFound", () => Effect.succeed(write.object))
 }
 
+/** Deviates: A tool that drops an unknown field may do so in silence. The run always asks for a warning. */
+const validationOf = (object: ScriptObject): "Strict" | "Warn" =>
+  methodOf(object) !== "server-side" && toolOf(object).dropsUnknownFields(object) ? "Warn" : "Strict"
+
 const create = ({ object, onWarning, resource }: Write): Action<unknown> =>
   Effect.flatMap(Client, (client) =>
-    client.create(resource, object as GivenObject, { fieldValidation: "Strict", onWarning })
+    client.create(resource, object as GivenObject, { fieldValidation: validationOf(object), onWarning })
   )
 
 const patch = ({ last, object, onWarning, resource }: Write): Action<unknown> =>
@@ -72,7 +76,7 @@ const patch = ({ last, object, onWarning, resource }: Write): Action<unknown> =>
     const { name, namespace = "" } = object.metadata
     const schema = builtInKind(resource)?.schema
     const body = threeWayPatch(last, object, schemaAt(schema ?? "")) as object
-    const options = { fieldValidation: "Strict", onWarning } as const
+    const options = { fieldValidation: validationOf(object), onWarning }
     return client.patch(resource, namespace, name, body, schema ? "strategic" : "merge", options)
   })
 
