@@ -27,7 +27,9 @@ const digests = new Map([
   [16, "9ffe09dc07ccbf6c"],
   [17, "6b7bc8d2560fba49"],
   [18, "4e028ea89e4b78a8"],
-  [19, "657e8ce158d64366"]
+  [19, "657e8ce158d64366"],
+  // Version 20 changes the steps of scripts: drains, lost zones and pruning.
+  [20, "657e8ce158d64366"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
