@@ -86,6 +86,16 @@ describe("the chain", () => {
     expect(outline((await findingOf(`${directory}/stuck.scenario.yaml`)).chain)).toEqual(expect.arrayContaining(links))
   })
 
+  it("is that of the time under the fault, if the run has recovered", async () => {
+    const { broke: _, ...header } = JSON.parse(readFileSync(stuck.trace, "utf8").split("\n", 1)[0])
+    header.input.script.steps[2] = { type: "advance", by_ms: 330_000 }
+    const file = `${directory}/recovered.ndjson`
+    writeFileSync(file, `${JSON.stringify(header)}\n{"plimsoll":"end","lines":0}\n`)
+    expect(await json("replay", file, "--to", file)).toMatchObject({ verdict: "held" })
+    const { chain } = await json("show", file, "--why")
+    expect([chain[0].name, outline(chain)]).toEqual(["fault.ended", outline(stuck.chain)])
+  })
+
   it("names the work that a component owes, and the fault of its last attempt", async () => {
     const { chain } = await json("show", await traceOfBug("sch-03"), "--why")
     expect(outline(chain)).toEqual(["0 goal Pod", "0 work binding", "1 fault process.crash"])

@@ -27,14 +27,17 @@ const aboutFirstObject = (chain: ReadonlyArray<Link>, lines: Timeline["lines"]):
   return completed(why(stuck, lines, undefined, citedBy(chain)), chain, lines)
 }
 
-/** Explains the event `at`, or else the violation, or else what is stuck at the end. */
+/** Explains the event `at`, or else the violation, or else what is stuck. */
 export const explainTrace = (
   trace: Timeline,
   at?: number,
   chain: ReadonlyArray<Link> = at === undefined ? chainOfTrace(trace) : []
 ): Explanation => {
   const { header, lines } = trace
-  if (header.broke === undefined && chain.length > 0) return aboutFirstObject(chain, lines)
+  if (header.broke === undefined && chain[0] !== undefined) {
+    // A chain of an earlier moment than the end begins with the event of that moment.
+    return aboutFirstObject(chain, lines.slice(0, (chain[0].seq ?? Infinity) + 1))
+  }
   return completed(why(header.broke, lines, at, citedBy(chain)), chain, lines)
 }
 

@@ -36,8 +36,10 @@ const ofJob = ({ cached: { owner } }: job.View): ReadonlyArray<NextWrite> => {
 const ofStatefulSet = (view: statefulSet.View): ReadonlyArray<NextWrite> =>
   [...candidates(view)].flatMap((write) => {
     if (write.type === "status.written") return []
+    const name = `${view.set.metadata.name}-${write.ordinal}`
+    if (view.pods.some(({ metadata }) => metadata.name === name && metadata.deletionTimestamp !== undefined)) return []
     const verb = write.type === "pod.created" ? "create" : "delete"
-    return { action: `${verb} pod ${view.set.metadata.name}-${write.ordinal}`, write }
+    return { action: `${verb} pod ${name}`, write }
   })
 
 const ofDaemonSet = ({ pods }: daemonSet.View, clock_ms: number): ReadonlyArray<NextWrite> =>

@@ -5,7 +5,7 @@ import { objectsAt, objectWithUid } from "#properties/framework/event-objects.ts
 import { isChange } from "#properties/framework/history.ts"
 import { type ObjectRef, refOf, refText } from "#properties/framework/object-ref.ts"
 import { Chain } from "#properties/harness/engine/explain/chain.ts"
-import type { Link } from "#properties/harness/engine/explain/link.ts"
+import { type Link, whenText } from "#properties/harness/engine/explain/link.ts"
 import { defaultMoment, type Moment, type Timeline } from "#properties/harness/engine/explain/moment.ts"
 import { Past } from "#properties/harness/engine/explain/past.ts"
 import { dueWork, wrongWriteReason } from "#properties/harness/engine/explain/rule-reasons.ts"
@@ -63,7 +63,7 @@ export const chainOfObject = (uid: string, lines: ReadonlyArray<Line>, moment: M
     return [...chain.links, ...firstWrongWrite(new Set(chain.links.map(({ object }) => object?.uid)), past)]
   })
 
-/** What is stuck at the end of a run that has violated nothing: the objects without an owner. */
+/** The objects without an owner that wait. If workloads are among them, the others are left out. */
 const stuckObjects = (past: Past, chain: Chain): ReadonlyArray<ApiObject> => {
   const stuck = past.objects.filter(
     (object) => object.metadata.ownerReferences === undefined && chain.isWaiting(object)
@@ -74,18 +74,36 @@ const stuckObjects = (past: Past, chain: Chain): ReadonlyArray<ApiObject> => {
   return workloads.length > 0 ? workloads : stuck
 }
 
+const stuckAt = (lines: ReadonlyArray<Line>, moment: Moment): ReadonlyArray<Link> =>
+  linksIn(lines, moment, (past) => {
+    const chain = new Chain(past)
+    for (const object of stuckObjects(past, chain).slice(0, subjects_max)) chain.explain(object)
+    return chain.links
+  })
+
+/** A run heals its faults before it ends, so what was stuck under them shows only before that. */
+const chainWithoutViolation = (trace: Timeline): ReadonlyArray<Link> => {
+  const { lines } = trace
+  const healed = lines.findLast(({ event }) => event.type === "fault.ended")
+  const before = healed && lines.findLast(({ at_ms }) => at_ms < healed.at_ms)
+  const links = before === undefined ? [] : stuckAt(lines, before)
+  if (healed === undefined || links.length === 0) return stuckAt(lines, defaultMoment(trace))
+  const says = `This was the state just before the last fault ended, at ${whenText(healed)}:`
+  return [
+    { depth: 0, basis: "event", name: healed.event.type, object: links[0]!.object, seq: healed.seq, says },
+    ...links
+  ]
+}
+
 /** Empty if nothing is stuck, as after most violations of a component's safety. */
 export const chainOfTrace = (trace: Timeline): ReadonlyArray<Link> => {
   const { header, lines } = trace
   const { broke } = header
   if (broke?.kind === "crash" || !lines.some(({ event }) => isChange(event))) return []
+  if (broke === undefined) return chainWithoutViolation(trace)
   return linksIn(lines, defaultMoment(trace), (past) => {
     const { now } = past.history
     const chain = new Chain(past)
-    if (broke === undefined) {
-      for (const object of stuckObjects(past, chain).slice(0, subjects_max)) chain.explain(object)
-      return chain.links
-    }
     const uids = violationUids(broke, past.lines)
     const named = uids.flatMap((uid) => objectWithUid(now, uid) ?? [])
     const existing = named.filter((object) => past.objects.includes(object))

@@ -83,7 +83,7 @@ export const openingOf = (
     past: rowsOf(explained && [...explained.lines, ...explained.relevant])
   }
   if (broke === undefined) {
-    const atEnd = { ...opening, marked: -1, row: Math.max(0, rows.length - 1) }
+    const atEnd = { ...opening, marked: -1, row: opening.key.at(-1) ?? opening.row }
     return { opening: at === undefined ? atEnd : opening, deadlines: [] }
   }
   const violation = violationOf(broke, followed, rows[marked]?.isRejected ?? false)
