@@ -7,7 +7,7 @@ import { moversFor } from "#model/composition/movers.ts"
 import * as properties from "#model/composition/properties.ts"
 import type { Stored } from "#model/composition/requests.ts"
 import * as samples from "#model/composition/samples.ts"
-import type { RuleBounds, RuleProperty, RuleScope } from "#model/composition/scope.ts"
+import { type RuleBounds, type RuleProperty, type RuleScope, withSymmetry } from "#model/composition/scope.ts"
 import type { Workload } from "#model/composition/workloads.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Node } from "#model/objects/node.ts"
@@ -36,7 +36,7 @@ export const propertiesWithoutRollout = (workload: Workload): ReadonlyArray<Rule
 /** The workload is installed, and then restarted. `others` are further objects, such as a Service. */
 export const rollout = ({ nodes, workload, ...bounds }: Setting, others: ReadonlyArray<Stored> = []): RuleScope => {
   const objects = [...nodes, workload, ...others]
-  return {
+  return withSymmetry({
     ...bounds,
     says: `a ${workload.kind} is installed and rolled out`,
     objects,
@@ -48,14 +48,14 @@ export const rollout = ({ nodes, workload, ...bounds }: Setting, others: Readonl
       properties.noExtraPods("replicas" in workload.spec ? workload.spec.replicas : 2 * nodes.length),
       ...(others.some(({ kind }) => kind === "Service") ? [properties.listsReadyPods(workload)] : [])
     ]
-  }
+  })
 }
 
 /** The workload is installed, and then scaled to one of the sizes. */
 export const scaling = ({ nodes, workload, ...bounds }: Setting, sizes: ReadonlyArray<number>): RuleScope => {
   const objects = [...nodes, workload]
   const all = [...sizes, (workload.spec as { readonly replicas: number }).replicas]
-  return {
+  return withSymmetry({
     ...bounds,
     says: `a ${workload.kind} is installed and scaled`,
     objects,
@@ -68,19 +68,19 @@ export const scaling = ({ nodes, workload, ...bounds }: Setting, sizes: Readonly
       properties.staysAvailable(workload, () => Math.min(...all)),
       properties.noExtraPods(Math.max(...all))
     ]
-  }
+  })
 }
 
 /** After the installation the user sets each image in turn, without waiting, and may delete a pod at any time. */
 export const overlappingRollouts = (setting: Setting, images: ReadonlyArray<string>): RuleScope => {
   const { workload } = setting
   const [first, ...later] = images.map((image) => changes.setImage(workload, image))
-  return {
+  return withSymmetry({
     ...rollout(setting),
     says: "rollouts of a workload overlap, and a pod is deleted",
     sequences: [[changes.onceComplete([workload], first!), ...later], [changes.deletePod(workload)]],
     properties: propertiesOf(workload)
-  }
+  })
 }
 
 /** A machine loses power at any time. Later it may start again, or its Node may be deleted. */
@@ -92,30 +92,30 @@ const lossAtAnyTime = [
 export const lostMachine = (setting: Setting): RuleScope => {
   const scope = rollout(setting)
   const { workload } = setting
-  return {
+  return withSymmetry({
     ...scope,
     says: `a machine is lost during or after the installation of a ${workload.kind}`,
     movers: moversFor(scope.objects, { losesMachines: true }),
     sequences: [lossAtAnyTime],
     properties: [...propertiesWithoutRollout(workload), properties.recovers(workload)]
-  }
+  })
 }
 
 export const jobCompletion = ({ nodes, workload, ...bounds }: Setting<Job>): RuleScope => {
   const objects = [...nodes, workload]
-  return {
+  return withSymmetry({
     ...bounds,
     says: "a Job runs, and one of its pods is deleted",
     objects,
     movers: moversFor(objects),
     sequences: [[changes.deletePod(workload)]],
     properties: [properties.jobCompletes, properties.jobCountsOnce, properties.podScheduled, properties.settles]
-  }
+  })
 }
 
 export const drain = ({ nodes, workload, ...bounds }: Setting, minAvailable: number): RuleScope => {
   const objects = [...nodes, workload, samples.budgetWith({ minAvailable })]
-  return {
+  return withSymmetry({
     ...bounds,
     says: "a node is drained under a PodDisruptionBudget",
     objects,
@@ -126,7 +126,7 @@ export const drain = ({ nodes, workload, ...bounds }: Setting, minAvailable: num
       properties.drainFinishes,
       properties.staysAvailable(workload, () => minAvailable)
     ]
-  }
+  })
 }
 
 const web = samples.deploymentWith({ replicas: 3 })

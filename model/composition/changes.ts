@@ -105,5 +105,6 @@ export const deleteLostNode: Changes = ({ objects }) =>
 export const drain: Changes = ({ objects }) =>
   objects.nodes.all().map((target) => ({
     says: `drain ${target.metadata.name}`,
-    requests: [{ verb: "update", target, object: patched(target, { spec: { unschedulable: true } }) }]
+    requests: [{ verb: "update", target, object: patched(target, { spec: { unschedulable: true } }) }],
+    step: { type: "drain", node: target.metadata.name }
   }))

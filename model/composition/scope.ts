@@ -77,7 +77,29 @@ export interface RuleScope extends RuleBounds {
   /** The changes of one sequence happen in order. The sequences are independent. */
   readonly sequences: ReadonlyArray<ReadonlyArray<Changes>>
   readonly properties: ReadonlyArray<RuleProperty>
+  /** Set by `withSymmetry`. */
+  readonly symmetry?: { readonly parts: ReadonlySet<object>; readonly laterObjects: ReadonlyArray<Stored> } | undefined
 }
+
+const partsOf = ({ movers, properties, sequences }: RuleScope): ReadonlyArray<object> => [
+  ...movers,
+  ...sequences.flat(),
+  ...properties
+]
+
+/**
+ * Declares that the scope's present movers, changes and properties treat all nodes and zones alike: none depends on a
+ * name, or changes a Node's metadata. The search then merges the states that differ only in those names. A name that
+ * the scope's objects or `laterObjects` mention stays distinct.
+ */
+export const withSymmetry = (scope: RuleScope, laterObjects: ReadonlyArray<Stored> = []): RuleScope => ({
+  ...scope,
+  symmetry: { parts: new Set(partsOf(scope)), laterObjects }
+})
+
+/** False once a mover, a change or a property was added or replaced after `withSymmetry`. */
+export const isSymmetric = (scope: RuleScope): boolean =>
+  partsOf(scope).every((part) => scope.symmetry?.parts.has(part)) && !scope.movers.some(({ namesNodes }) => namesNodes)
 
 /** What the search of the rules leaves out, for reports. The header of each steps.ts has the details. */
 export const abstractions: ReadonlyArray<string> = [

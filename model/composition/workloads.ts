@@ -1,7 +1,7 @@
 /** What a workload is meant to have, by its pods alone. The properties of the search compare a state with this. */
 import type { Observed } from "#model/composition/mover.ts"
-import { hashOf } from "#model/internal/new-objects.ts"
-import { isSelected } from "#model/controller.ts"
+import { hashOf, replicaSetName } from "#model/internal/new-objects.ts"
+import { controllerOf, isSelected } from "#model/controller.ts"
 import { fitOf } from "#model/controllers/daemon-set/view.ts"
 import { maxUnavailableOf } from "#model/controllers/deployment.ts"
 import { hashLabel, isRolling } from "#model/controllers/deployment/sets.ts"
@@ -19,8 +19,18 @@ export type Workload = Objects[WorkloadResource]
 export const currentOf = (objects: Observed, workload: Workload): Workload =>
   objects[resourceOfKind(workload.apiVersion, workload.kind) as WorkloadResource].named(keyOf(workload))!
 
-export const activePodsOf = (objects: Observed, { metadata, spec }: Workload): ReadonlyArray<Pod> =>
-  objects.pods.by("namespace", metadata.namespace).filter((pod) => isActive(pod) && isSelected(spec.selector!, pod))
+/** Selectors may overlap, as those of a Deployment and its canary do. A ReplicaSet's name shows its Deployment. */
+const isOwnedByOther = (pod: Pod, { kind, metadata }: Workload): boolean => {
+  const owner = controllerOf(pod)
+  if (owner === undefined) return false
+  if (kind !== "Deployment") return owner.kind !== kind || owner.name !== metadata.name
+  return owner.name !== replicaSetName(metadata.name, pod.metadata.labels?.[hashLabel] ?? "")
+}
+
+export const activePodsOf = (objects: Observed, workload: Workload): ReadonlyArray<Pod> =>
+  objects.pods
+    .by("namespace", workload.metadata.namespace)
+    .filter((pod) => isActive(pod) && isSelected(workload.spec.selector!, pod) && !isOwnedByOther(pod, workload))
 
 export const readyCount = (objects: Observed, workload: Workload): number =>
   activePodsOf(objects, workload).filter(isReady).length

@@ -31,6 +31,11 @@ export const hashOf = (template: PodTemplate): string => {
   return hash
 }
 
+const name_max = 253
+
+export const replicaSetName = (deployment: string, hash: string): string =>
+  `${deployment.slice(0, name_max - hash.length - 1)}-${hash}`
+
 type Owner = ApiObject & { readonly spec: { readonly template: PodTemplate } }
 
 /** Without a name the pod has a generateName, and is interchangeable with the other pods that are like it. */

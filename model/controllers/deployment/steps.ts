@@ -1,6 +1,6 @@
 /** The Deployment controller in the exhaustive search. */
 import { type Mover, moverOf } from "#model/composition/mover.ts"
-import { hashOf, metadataOf, referenceTo } from "#model/internal/new-objects.ts"
+import { hashOf, metadataOf, referenceTo, replicaSetName } from "#model/internal/new-objects.ts"
 import { patched, type Request, time } from "#model/composition/requests.ts"
 import { bounds } from "#model/controllers/deployment/bounds.ts"
 import { specification } from "#model/controllers/deployment/decision.ts"
@@ -20,13 +20,11 @@ import type { Deployment } from "#model/objects/deployment.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { laterBy } from "#model/objects/time.ts"
 
-const name_max = 253
-
 const newSet = ({ deployment, sets }: View): ReplicaSet => {
   const { minReadySeconds = 0, selector, template } = deployment.spec
   const hash = hashOf(template)
   const labels = { ...template.metadata.labels, [hashLabel]: hash }
-  const name = `${deployment.metadata.name.slice(0, name_max - hash.length - 1)}-${hash}`
+  const name = replicaSetName(deployment.metadata.name, hash)
   const annotations = { ...rolloutAnnotations(deployment, sets), ...sizeAnnotations(deployment) }
   return {
     apiVersion: "apps/v1",

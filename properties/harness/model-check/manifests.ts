@@ -21,7 +21,7 @@ import { applicationFinding } from "#properties/harness/manifests/finding.ts"
 import { type ManifestsFlags, manifestsFlags } from "#properties/harness/manifests/flags.ts"
 import { unchangedReport, withReleases } from "#properties/harness/manifests/release-report.ts"
 import { originFor, scenarioText } from "#properties/harness/manifests/scenario/write.ts"
-import { type SearchPlan, searchWorkloads, type WorkloadSearches } from "#properties/harness/manifests/search.ts"
+import { searchWorkloads, type WorkloadSearches } from "#properties/harness/manifests/search.ts"
 import { expectationsOf, idOf, whyUnsearchable } from "#properties/harness/manifests/search/expectations.ts"
 import { isSearchable } from "#properties/harness/manifests/search/scopes.ts"
 import * as summary from "#properties/harness/manifests/search/summary.ts"
@@ -31,6 +31,7 @@ import { runnerOf } from "#properties/harness/manifests/worker.ts"
 import type { WorkloadFlags } from "#properties/harness/model-check/flags.ts"
 import { claimKindOf } from "#properties/harness/model-check/rule-scopes.ts"
 import { withFieldGaps } from "#properties/harness/manifests/fields/verdict.ts"
+import type { SearchPlan } from "#properties/harness/manifests/search/jobs.ts"
 
 interface Checked {
   readonly flags: WorkloadFlags
@@ -54,7 +55,7 @@ const viewsLine = ({ crashes = 0, lag }: RuleBounds = {}): string => {
 
 const boundsLines = ({ flags, plan }: Checked): ReadonlyArray<string> => [
   viewsLine(plan.bounds),
-  "after the installation, one change: a rollout, a new size, or one node that is lost and returns",
+  "after the installation, one change: a rollout, a new size, a drain, or one node that is lost and returns",
   `at most ${count(flags.statesMax)} states in each search`
 ]
 
@@ -128,6 +129,8 @@ const findingsOf = async (checked: Checked, context: ModeContext): Promise<Reado
     const { id, says } = verdict.property
     findings.push({ ...finding, details, ...(finding.property === "app.step-succeeds" && { property: id, says }) })
   }
+  const failure = searches.simulation?.failure
+  if (failure !== undefined) findings.push(await findingFor(failure.task, failure.violation))
   return findings
 }
 
@@ -172,6 +175,7 @@ const undecidedOf = ({ plan, searches, versions }: Checked): ReadonlyArray<strin
     ...summary.unreplayedLines(searches),
     ...summary.cappedLines(searches).map((line) => `${line}; raise --states-max`),
     ...searches.gaps,
+    ...(searches.simulation?.undecided ?? []),
     ...versions.undecided
   ]
 }
@@ -265,6 +269,7 @@ export const checkWorkloads = async (flags: WorkloadFlags, context: ModeContext)
       losesNodes: budget.classes.includes("lose-node"),
       waived: prepared.waivers,
       expectations: expectationsOf(flags.properties),
+      isAlone: true,
       includes: () => true,
       bounds: boundsOf(flags),
       states_max: flags.statesMax

@@ -14,7 +14,7 @@ import type { Report } from "#properties/harness/engine/report/report.ts"
 import { writePage } from "#properties/harness/engine/report/write-pages.ts"
 import { type Report as SearchResult, slicedSearch } from "#properties/harness/engine/search.ts"
 import { boundsText, isRuleScope, searchRuleScope } from "#properties/harness/model-check/rule-scopes.ts"
-import { checkedScope, isScope } from "#properties/harness/model-check/user-scope.ts"
+import { checkedRuleScope, checkedScope, isScope } from "#properties/harness/model-check/user-scope.ts"
 
 type AnyScope = Scope | RuleScope
 
@@ -24,7 +24,7 @@ const scopesIn = async (file: string): Promise<ReadonlyArray<AnyScope>> => {
   const found = Object.values(await loadUserModule(file, "--file"))
     .flat()
     .filter((value) => isScope(value) || isRuleScope(value))
-    .map((scope) => (isRuleScope(scope) ? scope : checkedScope(scope, file)))
+    .map((scope) => (isRuleScope(scope) ? checkedRuleScope(scope, file) : checkedScope(scope, file)))
   if (found.length > 0) return [...new Map(found.map((scope) => [scope.name, scope])).values()]
   throw new BadInput({
     message:

@@ -17,6 +17,7 @@ import { groupOf, workloadsIn } from "#properties/harness/manifests/search/group
 import { stepsOfPath } from "#properties/harness/manifests/search/replay.ts"
 import { nodeLossOf, rolloutOf, scalingOf } from "#properties/harness/manifests/search/scopes.ts"
 import { workload } from "#properties/testing/applications.ts"
+import { withSymmetry } from "#model/composition/scope.ts"
 
 const parameters = {
   seed: Number(process.env["PLIMSOLL_SEED"] ?? 1),
@@ -173,7 +174,7 @@ it("a run is no path of a search in which the scheduler lacks a candidate", () =
 
 /** The path that these choices among the steps give. It ends when nothing moves, or when they are used up. */
 const walk = (scope, choices) => {
-  const steps = new Steps(scope)
+  const steps = new Steps(withSymmetry(scope))
   const states = [steps.first]
   for (const choice of choices) {
     const next = steps.from(states.at(-1))

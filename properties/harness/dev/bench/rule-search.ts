@@ -1,7 +1,7 @@
 /** The speed of the search of the components' rules, on scopes that grow in size, in lag and in faults. */
 import { lostMachine, overlappingRollouts, rollout, type Setting } from "#model/composition.ts"
 import { deploymentWith, hostnameLabel, nodesIn, spreadOver } from "#model/composition/samples.ts"
-import type { Changes, RuleScope } from "#model/composition/scope.ts"
+import { type Changes, type RuleScope, withSymmetry } from "#model/composition/scope.ts"
 import { powerLoss } from "#model/hardware/steps.ts"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
@@ -29,10 +29,11 @@ const terminateInstance: Changes = ({ objects }) =>
     requests: [...powerLoss(target.metadata.name), { verb: "delete", target }]
   }))
 
-const withLostNode = (setting: Setting): RuleScope => ({
-  ...lostMachine(setting),
-  sequences: [...rollout(setting).sequences, [terminateInstance]]
-})
+const withLostNode = (setting: Setting): RuleScope =>
+  withSymmetry({
+    ...lostMachine(setting),
+    sequences: [...rollout(setting).sequences, [terminateInstance]]
+  })
 
 const overlapping = {
   name: "three images and a deleted pod",

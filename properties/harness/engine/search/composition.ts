@@ -99,12 +99,13 @@ class RuleSearch {
       yield
       if (signal?.aborted === true) return this.#result("signal")
     }
-    this.#graph.begin(next)
+    this.#graph.begin(this.#states.count)
     if (this.#isViolated) return this.#result("violation")
-    if (next < this.#states.count) return this.#result("cap")
+    // A state beyond the cap has no edges and counts as a goal, so a loop among the others is a true one.
     const isDecided = yield* unlessAborted(this.#findLivelock(), signal)
     if (isDecided === undefined) return this.#result("signal")
-    return this.#result(this.#isViolated ? "violation" : "complete")
+    if (this.#isViolated) return this.#result("violation")
+    return this.#result(next < this.#states.count ? "cap" : "complete")
   }
 
   #result(end: RuleResult["end"]): RuleResult {

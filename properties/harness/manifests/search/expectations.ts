@@ -11,6 +11,7 @@ import {
   placedExpectations,
   readExpectationItems
 } from "#properties/harness/engine/files/expectations.ts"
+import { unwrittenFieldIn } from "#properties/harness/manifests/search/written-fields.ts"
 
 const resources: Readonly<Record<string, Resource>> = {
   Pod: "pods",
@@ -31,6 +32,15 @@ export const idOf = ({ name }: Expectation): string => `expect.${name}`
 const sourceOf = ({ always, eventually }: Expectation): string => (always ?? eventually!).trim()
 
 export const isOverSet = (expectation: Expectation): boolean => compileCel(sourceOf(expectation)).isOverSet
+
+/** True if the expression can tell nodes apart. A DaemonSet's pod has its node in its affinity. */
+export const readsNodeNames = (expectation: Expectation): boolean => /nodeName|affinity/.test(sourceOf(expectation))
+
+/** Says why a search without a violation does not decide the expectation. */
+export const gapOf = (expectation: Expectation): string | undefined => {
+  const field = unwrittenFieldIn(sourceOf(expectation), resources[expectation.select.kind]!)
+  return field && `${idOf(expectation)} reads the field ${field}, which the search does not model in full`
+}
 
 export const whyUnsearchable = ({ select, within }: Expectation): string | undefined => {
   if (within !== undefined) return "it has a deadline, and time stands still in the search"

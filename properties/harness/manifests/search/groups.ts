@@ -12,7 +12,7 @@ import type { Pod, PodSpec } from "#model/objects/pod.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { matchesSelector } from "#model/scheduler/fit.ts"
-import { collide, isAvoidedBy, termSelects, usesHostPorts } from "#model/scheduler/inter-pod-constraints.ts"
+import { collide, requiredTerms, termSelects, usesHostPorts } from "#model/scheduler/inter-pod-constraints.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import { type Installation, ofKind } from "#properties/harness/manifests/search/installation.ts"
 import { autoscaledSize, autoscalerFor } from "#properties/harness/manifests/search/sizes.ts"
@@ -56,17 +56,22 @@ export const hasPlacementConstraints = ({ spec }: Pick<Pod, "spec">): boolean =>
   spec.affinity?.podAntiAffinity !== undefined ||
   usesHostPorts({ spec } as Pod)
 
-/** True if the other pod can keep this one from a node, or draw it to one, by a rule that must hold. */
+/** True if a required or preferred term of the pod's affinity or anti-affinity selects the other pod. */
+const hasTermFor = (pod: Pod, other: Pod): boolean => {
+  const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {}
+  const terms = [podAffinity, podAntiAffinity].flatMap((side) => [
+    ...requiredTerms(side),
+    ...(side?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(({ podAffinityTerm }) => podAffinityTerm)
+  ])
+  return terms.some((term) => termSelects(term, pod, other))
+}
+
+/** True if the other pod can keep this one from a node, or draw it to one, by a filter or by a score. */
 const dependsOn = (pod: Pod, other: Pod): boolean => {
-  const { affinity, topologySpreadConstraints = [] } = pod.spec
-  const isCounted = topologySpreadConstraints.some(
-    ({ labelSelector, whenUnsatisfiable }) =>
-      whenUnsatisfiable === "DoNotSchedule" && matchesSelector(labelSelector, other)
-  )
+  const { topologySpreadConstraints = [] } = pod.spec
+  const isCounted = topologySpreadConstraints.some(({ labelSelector }) => matchesSelector(labelSelector, other))
   if (isCounted && other.metadata.namespace === pod.metadata.namespace) return true
-  const near = affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
-  if (near.some((term) => termSelects(term, pod, other))) return true
-  return isAvoidedBy(pod, other) || isAvoidedBy(other, pod) || collide(pod, other)
+  return hasTermFor(pod, other) || hasTermFor(other, pod) || collide(pod, other)
 }
 
 /** An object as it was applied: without its status, and without what differs from one run to the next. */

@@ -97,6 +97,8 @@ export const stepsOfPath = (
     if (step.mover !== undefined) list.move(step)
     else if (step.crashed !== undefined) list.crash(step.crashed)
     else list.add(step.change!.step!)
+    // A run cannot steer the evictions of a drain.
+    if (step.change?.step?.type === "drain") break
   }
   list.flush()
   return list.steps
@@ -122,7 +124,7 @@ const lastStep = ({ id, kind }: RuleProperty, workload: Workload, { least }: Wor
 }
 
 /** Under a steady load an HPA leaves the size alone. The idle pods of a run would make it scale down. */
-const withoutAutoscalers = ({ autoscalers }: Group, steps: ReadonlyArray<Step>): ReadonlyArray<Step> => {
+export const withoutAutoscalers = ({ autoscalers }: Group, steps: ReadonlyArray<Step>): ReadonlyArray<Step> => {
   const deletions = autoscalers.map((object): Step => ({ type: "delete", target: manifestTarget(object) }))
   return steps.toSpliced(steps[0]?.type === "steer" ? 1 : 0, 0, ...deletions)
 }

@@ -11,12 +11,16 @@ import type { Condition, Requirements } from "#properties/harness/manifests/appl
 import type { Group } from "#properties/harness/manifests/search/groups.ts"
 
 export interface WorkloadScope {
-  readonly change: "rollout" | "upgrade" | "scaling" | "loss of a node"
+  readonly change: "rollout" | "upgrade" | "scaling" | "drain" | "loss of a node"
   readonly scope: RuleScope
   /** What a run must require in order to show the scope's violations. */
   readonly requires: ReadonlyArray<RequirementName>
   /** The number of pods that must stay ready, if the scope says so. */
   readonly least?: number
+  /** Each makes the change in a run that is not steered. */
+  readonly examples: ReadonlyArray<Step>
+  /** The objects that the change brings. */
+  readonly laterObjects: ReadonlyArray<Stored>
 }
 
 export interface Demands {
@@ -28,7 +32,8 @@ export interface Demands {
   readonly objects: ReadonlyArray<Stored>
 }
 
-interface Sketch extends Pick<WorkloadScope, "change" | "least"> {
+interface Sketch extends Pick<WorkloadScope, "change" | "examples" | "least"> {
+  readonly laterObjects?: ReadonlyArray<Stored>
   readonly condition: Condition | undefined
   readonly sequence: ReadonlyArray<Changes>
   readonly own: ReadonlyArray<RuleProperty>
@@ -41,7 +46,7 @@ export const isSearchable = ({ name, under }: Requirements[number]): boolean =>
 const scopeOf = (
   group: Group,
   demands: Demands,
-  { change, condition, least, own, sequence }: Sketch
+  { change, condition, examples, laterObjects = [], least, own, sequence }: Sketch
 ): WorkloadScope => {
   const workload = group.workloads[0]!
   const [first, ...later] = sequence
@@ -59,6 +64,7 @@ const scopeOf = (
     movers: moversFor(objects, {
       statuses: demands.kinds,
       losesMachines: condition === "node",
+      drainsNodes: change === "drain",
       spreadsByDefault: true
     }),
     sequences: [[changes.onceComplete(group.workloads, first!), ...later]],
@@ -69,7 +75,7 @@ const scopeOf = (
       ...demands.expected
     ]
   }
-  return { change, scope, requires, ...(least !== undefined && { least }) }
+  return { change, scope, requires, examples, laterObjects, ...(least !== undefined && { least }) }
 }
 
 const spreadOf = (workload: Workload): ReadonlyArray<RuleProperty> =>
@@ -84,6 +90,7 @@ export const rolloutOf = (group: Group, demands: Demands): WorkloadScope => {
     change: "rollout",
     condition: "rollout",
     sequence: [changes.restart(workload)],
+    examples: [{ type: "restart", target: changes.targetOf(workload) }],
     least: leastOf(group, workload),
     own: [...propertiesOf(workload), ...spreadOf(workload)]
   })
@@ -104,6 +111,9 @@ export const upgradeOf = (group: Group, demands: Demands, next: ReadonlyArray<Wo
     change: "upgrade",
     condition: "upgrade",
     sequence: [upgrade],
+    // The upgrade is simulated once for all workloads.
+    examples: [],
+    laterObjects: next,
     least: fewest - unavailableAllowed(group.nodes, next[0]!),
     own: [...propertiesOf(workload), ...spreadOf(next[0]!)]
   })
@@ -115,15 +125,34 @@ export const scalingOf = (group: Group, demands: Demands, sizes: ReadonlyArray<n
     change: "scaling",
     condition: undefined,
     sequence: [changes.anyOf(...sizes.map((size) => changes.scale(workload, size)))],
+    examples: sizes.map((replicas) => ({ type: "scale", target: changes.targetOf(workload), replicas })),
     least: Math.min(desiredCountOn(group.nodes, workload), ...sizes),
     own: [...propertiesWithoutRollout(workload), ...spreadOf(workload)]
   })
 }
+
+const firstNodeOf = ({ pods }: Group): ReadonlyArray<string> =>
+  pods.slice(0, 1).flatMap(({ spec }) => spec.nodeName ?? [])
+
+/** `demands` has the PDBs. The node stays cordoned, so a replacement need not find another. */
+export const drainOf = (group: Group, demands: Demands): WorkloadScope =>
+  scopeOf(
+    group,
+    { ...demands, expected: demands.expected.filter(({ kind }) => kind !== "eventually") },
+    {
+      change: "drain",
+      condition: "drain",
+      sequence: [changes.drain],
+      examples: firstNodeOf(group).map((node) => ({ type: "drain", node })),
+      own: [properties.drainFinishes, properties.noOvercommit]
+    }
+  )
 
 export const nodeLossOf = (group: Group, demands: Demands): WorkloadScope =>
   scopeOf(group, demands, {
     change: "loss of a node",
     condition: "node",
     sequence: [changes.loseMachine, changes.onceQuiescent(changes.restoreMachine)],
+    examples: firstNodeOf(group).map((node) => ({ type: "loseNode", node })),
     own: propertiesWithoutRollout(group.workloads[0]!)
   })

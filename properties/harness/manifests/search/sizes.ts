@@ -33,7 +33,7 @@ export const autoscaledSize = (application: Application, workload: Workload): nu
 
 /**
  * One replica more and one fewer, as far as the manifests allow those. Spread constraints may conflict only at a larger
- * size, so a workload that has some is also scaled to the maximum of its HPA.
+ * size, so a workload that has some is also scaled to the maximum of its HPA. A size may exceed `pods_max`.
  */
 export const sizesOf = (application: Application, workload: Workload): ReadonlyArray<number> => {
   const manifest = manifestOf(application, workload)
@@ -46,7 +46,7 @@ export const sizesOf = (application: Application, workload: Workload): ReadonlyA
     const range = rangeOf(autoscaler)
     const isSpread = (template.spec.topologySpreadConstraints ?? []).length > 0
     ranges.push(range)
-    if (isSpread && range.most <= pods_max && range.most !== replicas) sizes.add(range.most)
+    if (isSpread && range.most !== replicas) sizes.add(range.most)
   }
   return [...sizes].filter((size) => ranges.every(({ least, most }) => least <= size && size <= most))
 }

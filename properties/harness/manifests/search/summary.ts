@@ -9,7 +9,8 @@ import type { Replay } from "#properties/harness/manifests/search/replay.ts"
 
 export const abstractions: ReadonlyArray<string> = [
   ...ofEveryScope,
-  "each workload runs alone, or with those that its required constraints concern",
+  "each workload runs alone, or with those that its constraints, its PDBs or a lack of capacity concern",
+  "the requests of other pods do not count in the scheduler's scores",
   "an HPA changes the size only in the search of scaling; a replay deletes it, in place of a steady load",
   "a volume only keeps its pod in one zone"
 ]

@@ -9,12 +9,13 @@ import { requestsOf } from "#model/objects/requests.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { claimsOf } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { add, fits, hasDefaultScheduler, type Sums } from "#model/scheduler/fit.ts"
+import { add, fits, hasDefaultScheduler, isTolerated, selectsNode, type Sums } from "#model/scheduler/fit.ts"
 import { isGated } from "#model/scheduler/view.ts"
 import { selectedNode } from "#model/internal/zonal-volumes.ts"
 import type { Group } from "#properties/harness/manifests/search/groups.ts"
 import { type Installation, ofKind } from "#properties/harness/manifests/search/installation.ts"
 import { pods_max } from "#properties/harness/manifests/search/sizes.ts"
+import type { Schemas } from "#model/objects/metadata.ts"
 
 const peakOf = (group: Group, workload: Workload): number => {
   const desired = desiredCountOn(group.nodes, workload)
@@ -71,20 +72,37 @@ const roomFor = (pod: Pod, node: Group["nodes"][number], others: ReadonlyArray<P
 
 /**
  * True if the pods of other workloads take capacity that the group could need: with them, a node holds fewer of its
- * pods than the even share at the peak of a rollout with one node lost.
+ * pods than the even share at the peak of a rollout with one node lost. Pod affinity can draw them all to one node.
  */
-const isCrowded = (installation: Installation, group: Group): boolean => {
+export const isCrowded = (installation: Installation, group: Group): boolean => {
   const others = ofKind(installation, "Pod").filter((pod) => !isOver(pod) && !group.pods.includes(pod))
   const peak = group.workloads.reduce((sum, workload) => sum + peakOf(group, workload), 0)
   return group.pods.some((pod) => {
-    const usable = group.nodes.filter((node) => roomFor(pod, node, [], 1) > 0)
-    const share = Math.ceil(peak / Math.max(1, usable.length - 1))
+    const usable = group.nodes.filter(
+      (node) => selectsNode(pod, node) && isTolerated(pod, node) && roomFor(pod, node, [], 1) > 0
+    )
+    const sharing = pod.spec.affinity?.podAffinity === undefined ? Math.max(1, usable.length - 1) : 1
+    const share = Math.ceil(peak / sharing)
     return usable.some((node) => {
       const there = others.filter(({ spec }) => spec.nodeName === node.metadata.name)
       return roomFor(pod, node, there, share) < roomFor(pod, node, [], share)
     })
   })
 }
+
+type Webhooks = Schemas["io.k8s.api.admissionregistration.v1.ValidatingWebhookConfiguration"]
+const writtenResources = /^(?:\*|pods|replicasets|controllerrevisions|persistentvolumeclaims)(?:\/|$)/
+
+/** The webhooks that refuse the components' writes while the pods behind their Service are down. */
+const blockingWebhooks = ({ objects }: Installation): ReadonlyArray<string> =>
+  objects
+    .filter(({ kind }) => kind.endsWith("WebhookConfiguration"))
+    .flatMap((object) => (object as Webhooks).webhooks ?? [])
+    .filter(({ clientConfig, failurePolicy }) => clientConfig.service !== undefined && failurePolicy !== "Ignore")
+    .filter(({ rules = [] }) =>
+      rules.some(({ resources = [] }) => resources.some((name) => writtenResources.test(name)))
+    )
+    .map(({ name }) => name)
 
 /** Each completes "the search does not model …". */
 export function* unmodelledIn(installation: Installation, group: Group): Generator<string> {
@@ -101,5 +119,6 @@ export function* unmodelledIn(installation: Installation, group: Group): Generat
   if (installation.application.topology.cloud?.groups.some(({ size_max, size_min }) => size_max > size_min)) {
     yield "the autoscaling of nodes"
   }
+  for (const webhook of blockingWebhooks(installation)) yield `the webhook ${webhook}`
   if (isCrowded(installation, group)) yield "the capacity that the pods of other workloads take"
 }

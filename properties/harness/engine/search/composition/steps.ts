@@ -1,7 +1,7 @@
 /** The steps of a scope of the rules: those of its movers in each view that they may have, its changes, and crashes. */
 import { type Judgement, type Mover, type Process, processes, type Sync } from "#model/composition/mover.ts"
 import type { Request, Stored } from "#model/composition/requests.ts"
-import type { Change, Moment, RuleScope, UpdateProperty } from "#model/composition/scope.ts"
+import { type Change, isSymmetric, type Moment, type RuleScope, type UpdateProperty } from "#model/composition/scope.ts"
 import { memo, Pool } from "#properties/harness/engine/search/composition/pool.ts"
 import {
   kindOf,
@@ -100,8 +100,8 @@ export class Steps {
   constructor(scope: RuleScope, exact?: { readonly beside: Steps }) {
     this.scope = scope
     this.rows = exact?.beside.rows ?? new Rows(new Pool())
-    const isSymmetric = exact === undefined && scope.movers.every(({ namesNodes }) => namesNodes !== true)
-    const symmetry = isSymmetric ? new Symmetry(this.rows, scope.objects) : undefined
+    const mentioning = [...scope.objects, ...(scope.symmetry?.laterObjects ?? [])]
+    const symmetry = exact === undefined && isSymmetric(scope) ? new Symmetry(this.rows, mentioning) : undefined
     this.tables = tableIndexes.map(
       (table) => new Tables(this.rows, scope.lag, table === placementTable ? symmetry : undefined)
     )

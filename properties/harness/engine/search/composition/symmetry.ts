@@ -2,6 +2,7 @@
  * Chooses one representative of the states that differ only in the names of interchangeable nodes and zones. Two nodes
  * are interchangeable if they differ in nothing but their names, and no other object mentions those. So are two zones
  * with the same kinds of nodes. Sorting the nodes of each zone, and then the zones, by what they hold is exact.
+ * The reduction is valid only for a scope that `isSymmetric`.
  */
 import { patched, type Stored } from "#model/composition/requests.ts"
 import { hostnameLabel } from "#model/composition/samples.ts"
@@ -67,7 +68,7 @@ export class Symmetry {
   /** By the id of a row: the position of its node, or null if it has none. */
   readonly #homes: Array<number | null | undefined> = []
 
-  /** `objects` are those of the first state. */
+  /** `objects` are those of the first state, and those that changes bring. */
   constructor(rows: Rows, objects: ReadonlyArray<Stored>) {
     this.#rows = rows
     this.#nodes = objects.filter((object) => object.kind === "Node")

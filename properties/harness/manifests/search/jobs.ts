@@ -1,0 +1,175 @@
+/** Decides which searches a workload gets, and notes what they leave out. */
+import type { RuleBounds } from "#model/composition/scope.ts"
+import type { Workload } from "#model/composition/workloads.ts"
+import { controllerOf } from "#model/controller.ts"
+import type { Expectation } from "#model/events/expectation.ts"
+import type { Accepted } from "#model/events/steps.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { equal } from "#model/objects/equality.ts"
+import { covers, newPodDisruptionBudget, type PodDisruptionBudget } from "#model/objects/pod-disruption-budget.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { isAccepted } from "#properties/application/accepted.ts"
+import { isSelected } from "#properties/framework/expectations/selection.ts"
+import { nameOf } from "#properties/framework/property/declaration.ts"
+import type { Choice } from "#properties/harness/engine/check/selection.ts"
+import type { Requirements } from "#properties/harness/manifests/application/flags.ts"
+import type { Plan } from "#properties/harness/manifests/application/plan.ts"
+import { upgradeStep } from "#properties/harness/manifests/application/upgrade-steps.ts"
+import {
+  gapOf,
+  idOf,
+  isOverSet,
+  propertyOf,
+  whyUnsearchable
+} from "#properties/harness/manifests/search/expectations.ts"
+import {
+  asCreated,
+  asSearched,
+  type Group,
+  groupOf,
+  nodesFor,
+  workloadsIn
+} from "#properties/harness/manifests/search/groups.ts"
+import { type Installation, ofKind } from "#properties/harness/manifests/search/installation.ts"
+import * as scopes from "#properties/harness/manifests/search/scopes.ts"
+import { pods_max, sizesOf } from "#properties/harness/manifests/search/sizes.ts"
+import { isCrowded, obstacleOf, unmodelledIn } from "#properties/harness/manifests/search/unmodelled.ts"
+
+export interface SearchPlan extends Pick<Plan, "application" | "progress" | "run" | "seed" | "signal" | "upgrade"> {
+  readonly requirements: Requirements
+  readonly losesNodes: boolean
+  /** True if no campaign runs beside the search. Drains are then searched too, and each change is simulated once. */
+  readonly isAlone?: boolean
+  readonly waived: ReadonlyArray<Accepted>
+  readonly choice: Choice
+  readonly expectations: ReadonlyArray<Expectation>
+  /** Chooses the workloads. */
+  readonly includes: (workload: Workload) => boolean
+  /** They are tried if fresh views give no violation. */
+  readonly bounds?: RuleBounds | undefined
+  /** For one search, and for all together. */
+  readonly states_max: number
+  readonly total_max?: number
+}
+
+export interface Job {
+  readonly installation: Installation
+  readonly group: Group
+  readonly scope: scopes.WorkloadScope
+}
+
+/** The PDBs of the group's pods, as they were created. */
+const budgetsOf = (installation: Installation, group: Group): ReadonlyArray<PodDisruptionBudget> =>
+  ofKind(installation, "PodDisruptionBudget")
+    .filter((budget) => group.pods.some(({ metadata }) => covers(budget, metadata)))
+    .map(asCreated)
+    .map(newPodDisruptionBudget)
+
+export class JobPlanner {
+  /** Why a workload is not searched, or what its search leaves out. */
+  readonly gaps = new Set<string>()
+  readonly #plan: SearchPlan
+  readonly #expectations: ReadonlyArray<Expectation>
+
+  constructor(plan: SearchPlan) {
+    this.#plan = plan
+    this.#expectations = plan.expectations.filter((expectation) => whyUnsearchable(expectation) === undefined)
+  }
+
+  /** An expression over a set must see all of its objects, and a drain all pods of a PDB. */
+  #groupOf(installation: Installation, workload: Workload, isForDrain: boolean): Group {
+    const overSets = this.#expectations.filter(isOverSet)
+    const chainOf = (object: ApiObject): ReadonlyArray<ApiObject> => {
+      const owner = installation.objects.find(({ metadata }) => metadata.uid === controllerOf(object)?.uid)
+      return [object, ...(owner === undefined ? [] : chainOf(owner))]
+    }
+    const budgets = ofKind(installation, "PodDisruptionBudget").filter(
+      (budget) => isForDrain || this.#expectations.some(({ select }) => isSelected(select, budget))
+    )
+    const areLinked = (...pods: ReadonlyArray<Pod>): boolean =>
+      overSets.some(({ select }) => pods.every((pod) => chainOf(pod).some((object) => isSelected(select, object)))) ||
+      budgets.some((budget) => pods.every(({ metadata }) => covers(budget, metadata)))
+    const group = groupOf(installation, workload, areLinked)
+    if (this.#plan.isAlone !== true || !isCrowded(installation, group)) return group
+    const withCompetitors = groupOf(installation, workload, () => true)
+    return obstacleOf(withCompetitors) === undefined ? withCompetitors : group
+  }
+
+  #demandsOf(installation: Installation, group: Group): scopes.Demands {
+    const budgets = budgetsOf(installation, group)
+    const sets = ofKind(installation, "ReplicaSet").filter(({ metadata }) =>
+      group.pods.some((pod) => controllerOf(pod)?.uid === metadata.uid)
+    )
+    const own = [...group.workloads, ...sets, ...group.pods, ...budgets]
+    const relevant = this.#expectations.filter(({ select }) => own.some((object) => isSelected(select, object)))
+    for (const gap of relevant.flatMap((expectation) => gapOf(expectation) ?? [])) this.gaps.add(gap)
+    const kinds = relevant.map(({ select }) => select.kind)
+    const expected = relevant.map((expectation) =>
+      propertyOf(expectation, (error) =>
+        this.gaps.add(`${idOf(expectation)} cannot be evaluated in the search: ${error}`)
+      )
+    )
+    const objects = kinds.includes("PodDisruptionBudget") ? budgets : []
+    return { requirements: this.#plan.requirements, expected, kinds, objects }
+  }
+
+  /** Notes why there is none. */
+  #searchable(installation: Installation, workload: Workload, isForDrain = false): Group | undefined {
+    const group = this.#groupOf(installation, workload, isForDrain)
+    const subjects = group.workloads.map(nameOf)
+    const broken = installation.outcome.violations.find(({ subject = "" }) => subjects.includes(subject))
+    const obstacle = broken ? `its deployment alone violates ${broken.broken.id}` : obstacleOf(group)
+    if (obstacle !== undefined) return void this.gaps.add(`${group.subject} was not searched: ${obstacle}`)
+    for (const thing of unmodelledIn(installation, group))
+      this.gaps.add(`${group.subject}: the search does not model ${thing}`)
+    return group
+  }
+
+  #upgradeJobs(installation: Installation, workload: Workload, old: Installation): ReadonlyArray<Job> {
+    const successorOf = (earlier: Workload): Workload | undefined =>
+      workloadsIn(installation).find((other) => nameOf(other) === nameOf(earlier))
+    const earlier = workloadsIn(old).find((other) => successorOf(other) === workload)
+    if (earlier === undefined || equal(earlier.spec, workload.spec)) return []
+    const found = this.#searchable(old, earlier)
+    if (found === undefined) return []
+    const next = found.workloads
+      .flatMap((member) => successorOf(member) ?? [])
+      .map((one) => asSearched(installation, one))
+    const group = { ...found, nodes: nodesFor(old, [...found.workloads, ...next]) }
+    const scope = scopes.upgradeOf(group, this.#demandsOf(old, group), next, upgradeStep(this.#plan.upgrade!))
+    return [{ installation: old, group, scope }]
+  }
+
+  /** A waived PDB is known to block a drain. A drain leaves the pods of a DaemonSet alone. */
+  #drainJobs(
+    installation: Installation,
+    workload: Workload,
+    budgets: ReadonlyArray<PodDisruptionBudget>
+  ): ReadonlyArray<Job> {
+    const isWaived = budgets.some((budget) => isAccepted(this.#plan.waived, "app.drain-finishes", nameOf(budget)))
+    if (this.#plan.isAlone !== true || budgets.length === 0 || isWaived || workload.kind === "DaemonSet") return []
+    const group = this.#searchable(installation, workload, true)
+    if (group === undefined) return []
+    const demands = { ...this.#demandsOf(installation, group), objects: budgetsOf(installation, group) }
+    return [{ installation, group, scope: scopes.drainOf(group, demands) }]
+  }
+
+  jobsOf(installation: Installation, workload: Workload, old: Installation | undefined): ReadonlyArray<Job> {
+    const group = this.#searchable(installation, workload)
+    if (group === undefined) return []
+    const demands = this.#demandsOf(installation, group)
+    const wanted = sizesOf(installation.application, group.workloads[0]!)
+    const sizes = wanted.filter((size) => size <= pods_max + 1)
+    if (sizes.length < wanted.length) {
+      this.gaps.add(`${group.subject} was not scaled to ${Math.max(...wanted)} replicas, too many for the search`)
+    }
+    const all = [
+      scopes.rolloutOf(group, demands),
+      ...(sizes.length > 0 ? [scopes.scalingOf(group, demands, sizes)] : []),
+      ...(this.#plan.losesNodes ? [scopes.nodeLossOf(group, demands)] : [])
+    ]
+    const upgrades = old === undefined ? [] : this.#upgradeJobs(installation, workload, old)
+    const drains = this.#drainJobs(installation, workload, budgetsOf(installation, group))
+    return [...upgrades, ...all.map((scope) => ({ installation, group, scope })), ...drains]
+  }
+}
