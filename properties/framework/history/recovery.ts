@@ -76,7 +76,27 @@ const effectOf = (fault: Fault, lasted_ms: number): Effect => {
     case "cloud.trouble":
     case "machine.pressure":
       return "failures"
-    default:
+    case "clock.jump":
+    case "clock.rate":
+    case "cooling.fail":
+    case "disk.fail":
+    case "disk.lose":
+    case "host.fail":
+    case "kernel.hang":
+    case "machine.kernelPanic":
+    case "machine.lose":
+    case "machine.powerLoss":
+    case "machine.reboot":
+    case "machine.switchOff":
+    case "memory.fail":
+    case "network.halfOpen":
+    case "network.loss":
+    case "network.slow":
+    case "nic.flap":
+    case "runtime.slow":
+    case "supply.fail":
+    case "vm.migrate":
+    case "vm.reclaim":
       return "silence"
   }
 }
