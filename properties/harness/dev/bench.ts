@@ -13,6 +13,7 @@ import { resolve } from "node:path"
 import { campaignBench, mainOf } from "#properties/harness/dev/bench/campaign.ts"
 import type { Measured } from "#properties/harness/dev/bench/measured.ts"
 import { tablesIn, wholeWorkloadBench, workloadBench } from "#properties/harness/dev/bench/workload.ts"
+import { meetsBound, meetsGoal, resultLine } from "#properties/harness/dev/bench/result-line.ts"
 
 const args = process.argv.slice(2)
 const flags = ["--json", "--only", "--base", "--openb", "--manifests"]
@@ -53,7 +54,8 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   controller: async () => (await import("#properties/harness/dev/bench/controller.ts")).controllerBench(base!),
   polling: async () => (await import("#properties/harness/dev/bench/controller.ts")).pollingBench(),
   etcd: async () => (await import("#properties/harness/dev/bench/etcd.ts")).etcdBench(),
-  kubelet: async () => (await import("#properties/harness/dev/bench/adapter.ts")).adapterBench("kubelet", 14),
+  kubelet: async () =>
+    (await import("#properties/harness/dev/bench/adapter.ts")).adapterBench("kubelet", 14, { least: 90 }),
   "kube-proxy": async () => (await import("#properties/harness/dev/bench/adapter.ts")).adapterBench("kube-proxy"),
   cloud: async () =>
     (await import("#properties/harness/dev/bench/adapter.ts")).adapterBench("cloud-controller-manager"),
@@ -103,19 +105,8 @@ const results: Array<Measured & { readonly group: string }> = []
 for (const [group, bench] of Object.entries(benches)) {
   if (isSelected(group)) results.push(...(await bench()).map((one) => ({ group, ...one })))
 }
-const ok = ({ value, least, most }: Measured): boolean =>
-  (least === undefined || value >= least) && (most === undefined || value <= most)
-const number = (value: number): string => value >= 1000 ? Math.round(value).toLocaleString("en") : value.toPrecision(3)
 
-if (asJson) console.log(JSON.stringify(results.map((one) => ({ ...one, ok: ok(one) })), null, 1))
-else {
-  for (const one of results) {
-    const demand = one.least !== undefined ? `at least ${number(one.least)}`
-      : one.most !== undefined ? `at most ${number(one.most)}` : ""
-    const spread = one.spread === undefined ? "" : `  (${number(one.spread[0])} to ${number(one.spread[1])})`
-    const verdict = demand === "" ? "" : ok(one) ? "  ok" : "  NOT REACHED"
-    const value = `${number(one.value).padStart(12)} ${one.unit.padEnd(18)}`
-    console.log(`${one.group.padEnd(8)} ${one.name.padEnd(62)} ${value} ${demand}${verdict}${spread}`)
-  }
-}
-process.exitCode = results.every(ok) ? 0 : 1
+const judged = results.map((result) => ({ ...result, ok: meetsBound(result), meetsGoal: meetsGoal(result) }))
+if (asJson) console.log(JSON.stringify(judged, null, 1))
+else for (const result of results) console.log(resultLine(result.group, result))
+process.exitCode = results.every(meetsBound) ? 0 : 1

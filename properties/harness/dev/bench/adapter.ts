@@ -49,15 +49,19 @@ const simulatedSpeed = (outcomes: ReadonlyArray<Outcome>): number => {
   return simulated_ms / cpu_ms
 }
 
-/** `most` bounds the ratio of the two speeds, because each speed alone depends on the machine. */
-export const adapterBench = async (component: Replaceable, most?: number): Promise<ReadonlyArray<Measured>> => {
+/** `most` bounds the ratio of the two speeds. `goal` is for the real one, which depends on the machine. */
+export const adapterBench = async (
+  component: Replaceable,
+  most?: number,
+  goal?: Measured["goal"]
+): Promise<ReadonlyArray<Measured>> => {
   const adapter = adapters[component]!
   const build = buildAdapter(adapter, {}, () => {}, { coverPackages: adapter.coverPackages })
   const { binary, label } = await Effect.runPromise(build)
   const { outcomes, speed } = await playReal(component, [binary, ...adapter.arguments])
   const simulated = simulatedSpeed(outcomes)
   return [
-    { name: `${label}: simulated time / CPU time`, value: speed, unit },
+    { name: `${label}: simulated time / CPU time`, value: speed, unit, goal },
     { name: `the simulated ${component}: simulated time / CPU time`, value: simulated, unit },
     {
       name: `speed of the simulated ${component} / that of the real one`,

@@ -61,7 +61,12 @@ const measure = (base: string, binary: string, directory: string): ReadonlyArray
       unit: "times",
       least: 1 / slowdownInTurns_max
     },
-    { name: "the trials without faults of an idle simulated hour", value: idle_s, unit: "CPU seconds" },
+    {
+      name: "the trials without faults of an idle simulated hour",
+      value: idle_s,
+      unit: "CPU seconds",
+      goal: { most: 5 }
+    },
     { name: "that time / that of the base", value: idle_s / idleCpu_s(base), unit: "times", most: slowdownInTurns_max }
   ]
 }

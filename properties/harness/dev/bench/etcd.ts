@@ -51,7 +51,7 @@ export const etcdBench = (): Promise<ReadonlyArray<Measured>> =>
     const real = realSpeed(binary, yield* temporaryDirectory("bench"))
     const simulated = simulatedSpeed()
     return [
-      { name: `${label}: simulated time / CPU time`, value: real, unit },
+      { name: `${label}: simulated time / CPU time`, value: real, unit, goal: { least: 45 } },
       { name: "the simulated etcd: simulated time / CPU time", value: simulated, unit },
       {
         name: "speed of the simulated etcd / that of the real one",

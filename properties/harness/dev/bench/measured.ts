@@ -1,13 +1,18 @@
 /** The results of benchmarks, and how they are timed. */
-export interface Measured {
+export interface Range {
+  readonly least?: number
+  readonly most?: number
+}
+
+/** Its own range is the bound against regressions. */
+export interface Measured extends Range {
   readonly name: string
   readonly value: number
   readonly unit: string
   /** The smallest and the largest measurement. */
   readonly spread?: readonly [number, number]
-  /** The required bounds. */
-  readonly least?: number
-  readonly most?: number
+  /** What the value should reach. It may depend on the machine, so a miss is printed and fails nothing. */
+  readonly goal?: Range | undefined
 }
 
 /**

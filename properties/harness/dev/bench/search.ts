@@ -17,7 +17,10 @@ import { packageFile } from "#properties/harness/engine/package-files.ts"
  * The models that both checkers have, and how many times as fast as Spin the search must be. It is about twice as fast,
  * but the rounds of one run differ by up to a third.
  */
-const comparisons = [{ model: "raft-election", least: 1.5 }, { model: "two-phase", least: 1 }] as const
+const comparisons = [
+  { model: "raft-election", least: 1.5, goal: { least: 2 } },
+  { model: "two-phase", least: 1 }
+] as const
 /** The checkers take turns, so that a change of the machine's load affects both. */
 const rounds = 3
 
@@ -37,7 +40,9 @@ const searchInProcess = (model: string): Searched => JSON.parse(execFileSync(pro
 
 const countsOf = ({ states, transitions }: Searched): string => `${states} states, ${transitions} transitions`
 
-const comparisonRows = (model: string, least: number, verify?: () => Searched): ReadonlyArray<Measured> => {
+const comparisonRows = (
+  model: string, demands: Pick<Measured, "goal" | "least">, verify?: () => Searched
+): ReadonlyArray<Measured> => {
   const pairs = Array.from({ length: rounds }, () => ({ ours: searchInProcess(model), spin: verify?.() }))
   const own = { name: `${model}: Plimsoll, in a new process`, unit: "CPU seconds",
     ...measured(pairs.map(({ ours }) => ours.search_s)) }
@@ -52,7 +57,7 @@ const comparisonRows = (model: string, least: number, verify?: () => Searched): 
     { name: `${model}: states, the same in both checkers`, value: pairs[0]!.ours.states, unit: "states" },
     own,
     row("Spin, depth first", "CPU seconds", (_, spin) => spin.search_s),
-    { ...row("Spin's time / Plimsoll's", "times", (ours, spin) => spin.search_s / ours.search_s), least },
+    { ...row("Spin's time / Plimsoll's", "times", (ours, spin) => spin.search_s / ours.search_s), ...demands },
     row("the same, with gcc and loading modules", "times",
       (ours, spin) => (spin.setup_s + spin.search_s) / (ours.setup_s + ours.search_s))
   ]
@@ -63,8 +68,8 @@ export const searchBench = (warn: (line: string) => void): ReadonlyArray<Measure
   if (missing.length > 0) warn(`search: no comparison with Spin, because the PATH lacks ${missing.join(" and ")}`)
   const directory = mkdtempSync(join(tmpdir(), "plimsoll-spin-"))
   try {
-    return [...scopeRows(), ...ruleSearchRows(), ...comparisons.flatMap(({ model, least }) =>
-      comparisonRows(model, least, missing.length > 0 ? undefined : buildVerifier(model, directory)))]
+    return [...scopeRows(), ...ruleSearchRows(), ...comparisons.flatMap(({ model, ...demands }) =>
+      comparisonRows(model, demands, missing.length > 0 ? undefined : buildVerifier(model, directory)))]
   } finally {
     rmSync(directory, { recursive: true, force: true })
   }

@@ -85,7 +85,7 @@ const started = (start: Start): Promise<Started> =>
   withServer(start, ({ ready_s, resident_MB }) => ({ ready_s, resident_MB }))
 
 const compared = (
-  name: string, unit: string, [own, other]: readonly [number, number], bound: Pick<Measured, "least" | "most">
+  name: string, unit: string, [own, other]: readonly [number, number], bound: Pick<Measured, "goal" | "least" | "most">
 ): ReadonlyArray<Measured> => [
   { name: `${name}: profile api`, value: own, unit },
   { name: `${name}: kube-apiserver and etcd`, value: other, unit },
@@ -108,14 +108,14 @@ export const serveBench = async (): Promise<ReadonlyArray<Measured>> => {
   const [own, other] = [await withServer(api, writeCost), await withServer(real, writeCost)]
   return [
     // A part of the real start is a wait for timers, so a slow machine lengthens the simulator's start more.
-    ...compared("time until ready", "s", medians("ready_s"), { most: 1 / 2 }),
+    ...compared("time until ready", "s", medians("ready_s"), { most: 1 / 2, goal: { most: 1 / 3 } }),
     // The ratio is about a half, and varies with the time of the last garbage collection in either server.
-    ...compared("resident memory after the start", "MB", medians("resident_MB"), { most: 0.55 }),
+    ...compared("resident memory after the start", "MB", medians("resident_MB"), { most: 0.55, goal: { most: 0.5 } }),
     // A session keeps each write in memory for its checks, whereas etcd keeps its history on disk.
     ...compared("resident memory after 12,000 writes", "MB", [own.resident_MB, other.resident_MB], { most: 2 / 3 }),
     ...compared("writes", "per CPU second", [own.perCpuSecond, other.perCpuSecond], { least: 1 }),
     ...await withServer(api, (server) => watchLoad(server, 60)),
-    { name: "time until ready: profile cluster", ...clusterStart_s, unit: "s" },
+    { name: "time until ready: profile cluster", ...clusterStart_s, unit: "s", goal: { most: 2 } },
     { name: "that time / that of kube-apiserver and etcd", value: clusterStart_s.value / medians("ready_s")[1],
       unit: "times", most: 2 / 3 },
     { name: "growth of resident memory in an idle day: profile cluster", unit: "MB", most: 100,
