@@ -77,3 +77,21 @@ it("a mirror pod may be written anew only after the scheduler has preempted it",
   expect(replacedOften("kubelet", mirror)).toContain("more than 60 times")
   expect(replacedOften("kube-scheduler", {})).toContain("more than 60 times")
 })
+
+it("two processes may undo each other's writes only during a fault, and one may never loop alone", () => {
+  const fault = { id: 1, type: "watch.hold", process: "kubelet/n", resource: "nodes" }
+  const loop = (writers: ReadonlyArray<string>, faultEvents: ReadonlyArray<string>): string => {
+    const outcomes = new Outcomes().put(0, "pods", objectOf("Pod", "web"))
+    for (const type of faultEvents) outcomes.event(1_000, "world", { type, fault })
+    for (let at_ms = 300_000; at_ms < 310_000; at_ms += 100) {
+      for (const writer of writers) outcomes.write(at_ms, "update", "pods", objectOf("Pod", "web"), writer)
+    }
+    return outcomes.check("cluster.no-hot-loop")
+  }
+  const both = ["kubelet/n", "controller-manager/0"]
+  expect(loop(both, ["fault.injected"])).toBe("stale-cache")
+  expect(loop(["scheduler/0", "controller-manager/0"], ["fault.injected"])).toContain("more than 60 times")
+  expect(loop(both, [])).toContain("more than 60 times")
+  expect(loop(both, ["fault.injected", "fault.ended"])).toContain("more than 60 times")
+  expect(loop(["kubelet/n"], ["fault.injected"])).toContain("more than 60 times")
+})

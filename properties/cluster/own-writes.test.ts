@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { hotLoops } from "#properties/cluster/hot-loops.ts"
 import { ownWrites } from "#properties/cluster/own-writes.ts"
-import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
+import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
 
 const keeps = named(ownWrites, "cluster.condition-ownership-respected")
 const conditional = named(ownWrites, "cluster.writes-use-observed-version")
@@ -103,28 +103,6 @@ describe("without users", () => {
       [commits.put(write[0], "pods", podOf(name, name)), write])
     expect(broken(noLoop, changes("other"))).toBeUndefined()
     expect(broken(noLoop, changes("web"))).toContain("nothing else changes")
-  })
-  it("writes by another leader of the same component permit more, but those of another component do not", () => {
-    const duel = (rival: string) => writes(200, 100).flatMap(([at_ms, actor, event, entity]): ReadonlyArray<Given> =>
-      [[at_ms, actor, event, entity], [at_ms, rival, event, entity],
-        [at_ms, rival, { type: "request.answered", code: 200, uid: "u", revision: 3 }, entity]])
-    expect(broken(noLoop, duel("kubelet/m").filter(([, actor]) => actor === "kubelet/n"))).toContain("kubelet/n writes")
-    expect(broken(noLoop, duel("scheduler/0"))).toContain("nothing else changes")
-    // Both write endlessly here, and only one of them observes the other's success.
-    expect(broken(noLoop, duel("kubelet/m"))).toContain("kubelet/m writes")
-  })
-  it("a kubelet may keep recreating a mirror pod for a deleted Node until it observes the deletion", () => {
-    const commits = new Commits()
-    const node = nodeOf("n")
-    const { uid } = node.metadata
-    const owned = { ownerReferences: [{ apiVersion: "v1", kind: "Node", name: "n", uid }] }
-    const begin = [commits.put(0, "nodes", node), commits.put(0, "pods", podOf("web", "u", {}, {}, owned))]
-    const reportedRevision = (resourceVersion: number): Given =>
-      [0, "kubelet/n", { type: "reflector.reported", resource: "nodes", resourceVersion }, "nodes?metadata.name=n"]
-    const gone = commits.drop(0, "nodes", node)
-    expect(broken(noLoop, [...begin, reportedRevision(2), gone, ...writes(200, 100)])).toBeUndefined()
-    expect(broken(noLoop, [...begin, gone, reportedRevision(1_000), ...writes(200, 100)])).toContain("kubelet/n writes")
-    expect(broken(noLoop, [...begin, reportedRevision(2), ...writes(200, 100)])).toContain("kubelet/n writes")
   })
   it("the cloud controller manager may get twenty Node conflicts per sync, but backs off between syncs", () => {
     const conflicts = (actor: string, count: number) => Array.from({ length: count }, (_, i): ReadonlyArray<Given> => [

@@ -64,7 +64,7 @@ it("a PDB may keep an old size after a pod's change only if the new size was hel
 it.each([
   ["PersistentVolumeClaim", "Pod"],
   ["ControllerRevision", "DaemonSet"]
-])("a %s may be collected again and again only if its %s is gone and its creator is delayed", (kind, ownerKind) => {
+])("a %s may be collected again and again for its missing %s only during a fault", (kind, ownerKind) => {
   const [resource, owners] = [kind, ownerKind].map((name) => `${name.toLowerCase()}s`)
   const after = (outcomes) => {
     for (let at_ms = 0; at_ms < 10_000; at_ms += 100) {
@@ -82,7 +82,6 @@ it.each([
   }
   expect(after(held(owners))).toBe("stale-cache")
   expect(after(external())).toContain("more than 60 times")
-  expect(after(held(owners).put(0, owners, objectOf(ownerKind, "web")))).toContain("more than 60 times")
 })
 
 it("a PDB's failed sync may be reported again only for a change of a pod", () => {
