@@ -66,10 +66,10 @@ export const nominatesWithVictims = (history: History): (line: Line) => MonitorR
     if (event.type === "scheduling.failed" && attempt !== undefined) failed.set(actor, { at_ms, attempt })
     else if (event.type === "preemption.began" && failed.has(actor)) failed.get(actor)!.preemptsOn = event.node
     else if (event.type === "podNomination.ended") {
-      // The preemptor may be deleted or bound at the instant of its nomination.
-      const pod = now.pods.get(entity)
-      const isGone = pod === undefined || nodeOf(pod) !== ""
-      if (isGone && failed.get(actor)?.attempt.began.event.uid === entity) failed.delete(actor)
+      // At the instant of the nomination, the scheduler may observe a version of the preemptor that its cycle lacked.
+      const began = failed.get(actor)?.attempt.began.event
+      const isOutdated = (now.pods.versions(entity).at(-1)?.revision ?? Infinity) > (began?.revision ?? Infinity)
+      if (began?.uid === entity && isOutdated) failed.delete(actor)
       return droppedEarly(line) ?? result
     } else if (event.type === "process.crashed" || event.type === "process.stopped") failed.delete(event.process)
     return result
