@@ -13,7 +13,7 @@ import { Client, make as makeClient } from "#impl/client.ts"
 import { type ApiError, messageOf as errorMessageOf, reasonOf } from "#impl/client/errors.ts"
 import { Events } from "#impl/client/events.ts"
 import { omissionOf } from "#impl/controller/shared-parts.ts"
-import { type Informers, make as makeInformers } from "#impl/informer.ts"
+import type { Informers } from "#impl/informer.ts"
 import { Journal } from "#impl/journal.ts"
 import { run as runElected } from "#impl/leader-election.ts"
 import { Draws, type Network, Process } from "#impl/ports.ts"
@@ -287,7 +287,7 @@ export const program = (
 
     return yield* Effect.provideService(
       Effect.gen(function*() {
-        const informers = yield* makeInformers()
+        const informers = yield* allParts.informers
         const nodes = informers.of("nodes")
         nodes.addHandlers(nodeHandlers({ queue, cache }))
         const pods = informers.of("pods", { fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" })

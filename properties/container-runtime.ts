@@ -1,7 +1,8 @@
 /** Properties of a machine's containers: how they exit, how often they restart, and which images are pulled. */
 import type { Line } from "#model/events.ts"
 import {
-  crashLoopBackOff_max_ms, crashLoopBackOff_ms, crashLoopReset_ms, podResync_ms, stopGrace_min_s, syncErrorJitter
+  crashLoopBackOff_max_ms, crashLoopBackOff_ms, crashLoopReset_ms, podResync_ms, stopGrace_min_s, syncErrorJitter,
+  runtimeRequestTimeout_ms
 } from "#model/limits/kubelet.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { initsOf, lastingOf } from "#model/objects/pod/roles.ts"
@@ -13,7 +14,7 @@ import { memory } from "#properties/container-runtime/memory.ts"
 import { order } from "#properties/container-runtime/order.ts"
 import { pullsByPolicy } from "#properties/container-runtime/pulls.ts"
 import type { History } from "#properties/framework/history.ts"
-import { request_ms } from "#properties/framework/history/bounds.ts"
+import { request_ms, slow } from "#properties/framework/history/bounds.ts"
 import {
   clockTolerance_ms, isPlain, isProbed, kubeletOf, machineOf, policyOf, prompt_ms, using
 } from "#properties/kubelet/facts.ts"
@@ -40,11 +41,16 @@ const failedStop = {
   name: "failed-stop",
   reason: "Kubernetes' kubelet stops a sandbox even if the stop of a container has failed (killPodWithSyncResult)."
 }
-/** True if the runtime was down at some time while the kubelet was terminating the container's pod. */
+/** True if the runtime was down, or let a call time out, while the kubelet was terminating the container's pod. */
 const hasLostRuntime = (history: History, { created, machine, podUid }: Run): boolean => {
   const [terminating] = history.part(Kubelets).terminations(machine, podUid)
-  const outages = history.processes.periods(created.actor, "over")
-  return terminating !== undefined && outages.some(({ to_ms }) => to_ms >= terminating.at_ms)
+  if (terminating === undefined) return false
+  const latency_ms = history.part(NodeFaults).latency_ms(machine, terminating.at_ms)
+  const timesOut = (delay_ms: number): boolean => slow(delay_ms) + latency_ms >= runtimeRequestTimeout_ms
+  const pauses = history.processes.periods(created.actor, "paused")
+    .filter(({ from_ms, to_ms }) => timesOut(to_ms - Math.max(from_ms, terminating.at_ms)))
+  const outages = [...history.processes.periods(created.actor, "over"), ...pauses]
+  return timesOut(0) || outages.some(({ to_ms }) => to_ms >= terminating.at_ms)
 }
 
 const killsAfterGrace = always("container-runtime.sigkill-after-grace-period",

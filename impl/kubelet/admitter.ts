@@ -84,7 +84,7 @@ export class Admitter {
     return Effect.forEach(victims, (victim) => {
       if (!this.has(preemptor.metadata.uid) || this.#on.pods.hasStopped(victim.metadata.uid)) return Effect.void
       this.#on.preempt(victim, preemptor)
-      return this.#untilStopped(victim)
+      return this.#on.parts.awaits("preemption", this.#untilStopped(victim))
     })
   }
 

@@ -13,14 +13,22 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { Preconditions } from "#impl/ports/api.ts"
 import type { NodeVolumes } from "#impl/ports/storage.ts"
+import { statusFullSync_ms } from "#model/limits/kubelet.ts"
+
+/** What a pod's worker or the admission can wait for. */
+export type Awaited = "postStart" | "preStop" | "pull" | "mount" | "stop" | "preemption"
 
 export interface Parts {
+  /** Wraps each wait of a pod's worker and of the admission. */
+  readonly awaits: <A, E>(awaited: Awaited, wait: Effect.Effect<A, E>) => Effect.Effect<A, E>
   /** The informers for the kubelet's pods and Node, including how they make their initial lists. */
   readonly informers: Effect.Effect<informer.Informers["Service"], never, Client | Process | Journal | Draws>
   readonly admit: Admit
   readonly shouldRestart: ShouldRestart
   /** Computes a pod's status, and decides when a terminal phase is reported. */
   readonly statusFor: typeof statusFor
+  /** The delay before a failed status update is retried. */
+  readonly statusRetry_ms: number
   /** The number of consecutive outcomes that change a probe's result. */
   readonly thresholds: Thresholds
   /** Whether a container keeps `started` and `ready` across a kubelet restart. */
@@ -44,10 +52,12 @@ export interface Parts {
 }
 
 export const defaultParts: Parts = {
+  awaits: (_, wait) => wait,
   informers: informer.make(),
   admit,
   shouldRestart,
   statusFor,
+  statusRetry_ms: statusFullSync_ms,
   thresholds: thresholdsOf,
   stays,
   deletePreconditions: (uid) => ({ uid }),

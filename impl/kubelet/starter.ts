@@ -9,6 +9,7 @@ import { BackOff } from "#impl/keyed-backoff.ts"
 import { Environment } from "#impl/kubelet/environment.ts"
 import type { Hooks } from "#impl/kubelet/hooks.ts"
 import { Images, type NoImage } from "#impl/kubelet/images.ts"
+import type { Parts } from "#impl/kubelet/parts.ts"
 import type { PullIntents } from "#impl/kubelet/pull-intents.ts"
 import { allowanceOf } from "#impl/kubelet/qos.ts"
 import type { RuntimeClient, RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
@@ -35,6 +36,7 @@ export class Starter {
   readonly #journal: WorkerJournal
   readonly #memory_bytes: number
   readonly #stopper: Stopper
+  readonly #awaits: Parts["awaits"]
   readonly #hooks: Hooks
   readonly #images: Images
   readonly #environment: Environment
@@ -46,7 +48,7 @@ export class Starter {
   constructor(
     on: { readonly process: Process["Service"]; readonly machine: Machine["Service"]; readonly runtime: RuntimeClient
       readonly journal: WorkerJournal; readonly volumes: VolumeManager; readonly programs?: ProgramRules | undefined
-      readonly client: Client["Service"]; readonly pullIntents: PullIntents },
+      readonly client: Client["Service"]; readonly pullIntents: PullIntents; readonly parts: Parts },
     stopper: Stopper, hooks: Hooks
   ) {
     this.#process = on.process
@@ -55,6 +57,7 @@ export class Starter {
     this.#memory_bytes = amount("memory", on.machine.capacity["memory"] ?? "0")
     this.#stopper = stopper
     this.#volumes = on.volumes
+    this.#awaits = on.parts.awaits
     this.#hooks = hooks
     this.#programs = on.programs
     this.#images = new Images(on.process, on.runtime, on.pullIntents)
@@ -92,7 +95,7 @@ export class Starter {
   /** Mounts volumes, creates the sandbox if needed and starts the due containers in order. Termination aborts it. */
   start(worker: Worker, pod: Pod, actions: Actions): Effect.Effect<void, RuntimeFailed> {
     return Effect.gen({ self: this }, function*() {
-      yield* this.#volumes.mount(pod, cancelOnTermination(worker))
+      yield* this.#awaits("mount", this.#volumes.mount(pod, cancelOnTermination(worker)))
       yield* abortIfTerminating(worker)
       if (actions.sandbox === undefined) yield* this.#stopper.purgeInitContainers(pod)
       const sandbox = actions.sandbox ?? (yield* this.#sandbox(pod, actions.attempt))
@@ -114,10 +117,10 @@ export class Starter {
       const nameProblem = imageNameProblem(container)
       if (nameProblem !== undefined) return this.#refuse(worker, container, "InvalidImageName", nameProblem)
       let pullBegan_ms: number | undefined
-      const missing = yield* this.#images.ensure(worker.uid, container, events && (() => {
+      const missing = yield* this.#awaits("pull", this.#images.ensure(worker.uid, container, events && (() => {
         pullBegan_ms = this.#process.monotonic_ms()
         events.pulling(worker.pod!, container)
-      }))
+      })))
       yield* abortIfTerminating(worker)
       if (missing !== undefined) return this.#withoutImage(worker, container, missing)
       events?.pulled(worker.pod!, container,
@@ -157,7 +160,7 @@ export class Starter {
   /** Runs the postStart hook, which blocks the pod's sync. If the hook fails, the container is killed. */
   #hook(worker: Worker, container: Container, run: Run): Effect.Effect<void, RuntimeFailed> {
     return Effect.gen({ self: this }, function*() {
-      const isDone = yield* this.#hooks.postStart(worker, container, run)
+      const isDone = yield* this.#awaits("postStart", this.#hooks.postStart(worker, container, run))
       worker.hooked = undefined
       if (isDone) return
       this.#journal.events?.record(worker.pod, container.name, "Warning", "FailedPostStartHook", "PostStartHook failed")

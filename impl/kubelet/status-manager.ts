@@ -13,7 +13,6 @@ import type { Parts } from "#impl/kubelet/parts.ts"
 import { sameStatus } from "#impl/kubelet/phase.ts"
 import type { Worker, WorkerJournal } from "#impl/kubelet/worker.ts"
 import type { Mailbox, Process, Timer } from "#impl/ports.ts"
-import { statusFullSync_ms } from "#model/limits/kubelet.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { Pod, PodStatus } from "#model/objects/pod.ts"
 import { isTerminal } from "#model/objects/pod/phase.ts"
@@ -126,7 +125,7 @@ export class StatusManager {
       const { api } = entry
       return Effect.catch(this.#next(entry) ?? Effect.void, ({ _tag: reason }) => {
         entry.timer?.cancel()
-        entry.timer = this.#process.after(statusFullSync_ms, () => this.#enqueue(entry))
+        entry.timer = this.#process.after(this.#parts.statusRetry_ms, () => this.#enqueue(entry))
         return reason === "Conflict" ? this.#refresh(entry, api!) : Effect.void
       })
     }))

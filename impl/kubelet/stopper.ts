@@ -9,6 +9,7 @@
 import { Effect } from "effect"
 import { newestSandbox, runsOf } from "#impl/kubelet/runs.ts"
 import type { Hooks } from "#impl/kubelet/hooks.ts"
+import type { Parts } from "#impl/kubelet/parts.ts"
 import type { RuntimeClient, RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
 import { TerminationOrder } from "#impl/kubelet/termination-order.ts"
 import { stopGrace_ms, abortIfTerminating, type Worker, type WorkerJournal } from "#impl/kubelet/worker.ts"
@@ -21,15 +22,18 @@ import { containerNamed, initsOf } from "#model/objects/pod/roles.ts"
 export class Stopper {
   readonly #process: Process["Service"]
   readonly #runtime: RuntimeClient
+  readonly #awaits: Parts["awaits"]
   readonly #hooks: Hooks
   readonly #journal: WorkerJournal
 
   constructor(
-    on: { readonly process: Process["Service"]; readonly runtime: RuntimeClient; readonly journal: WorkerJournal },
+    on: { readonly process: Process["Service"]; readonly runtime: RuntimeClient; readonly journal: WorkerJournal
+      readonly parts: Parts },
     hooks: Hooks
   ) {
     this.#journal = on.journal
     this.#process = on.process
+    this.#awaits = on.parts.awaits
     this.#hooks = hooks
     this.#runtime = on.runtime
   }
@@ -56,14 +60,14 @@ export class Stopper {
       yield* abortIfTerminating(worker)
       worker.cancels.push(() => order?.ended(run.name))
       this.#journal.events?.killing(worker.pod, run.name, worker.probes)
-      const hookDuration_s = yield* this.#hooks.preStop(worker, container, run, grace_s)
+      const hookDuration_s = yield* this.#awaits("preStop", this.#hooks.preStop(worker, container, run, grace_s))
       const waited_s = order === undefined ? 0 : yield* order.wait(run.name, grace_s - hookDuration_s)
       yield* abortIfTerminating(worker)
       const grace_ms = stopGrace_ms(grace_s - hookDuration_s - waited_s)
       const call = this.#runtime.begin({ verb: "stopContainer", id: run.id, grace_ms },
         grace_ms + runtimeRequestTimeout_ms)
       worker.cancels.push(call.cancel)
-      yield* call.answer
+      yield* this.#awaits("stop", call.answer)
       // After a failed call the sidecars wait until the grace period ends (killContainer).
       order?.ended(run.name)
     })

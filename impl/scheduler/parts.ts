@@ -10,6 +10,7 @@ import { defaultQueueParts, type QueuedPod, type QueueParts, type SchedulingQueu
 import type { Draws } from "#impl/ports.ts"
 import { type IsLeaseValid, isUnexpired } from "#impl/leader-election.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { make as makeInformers } from "#impl/informer.ts"
 
 export interface SchedulerState {
   readonly queue: SchedulingQueue
@@ -20,6 +21,7 @@ export interface SchedulerState {
 }
 
 export interface Parts {
+  readonly informers: ReturnType<typeof makeInformers>
   /** In execution order. */
   readonly plugins: ReadonlyArray<Plugin>
   /** Returns the feasible nodes with the highest score. */
@@ -79,6 +81,7 @@ const nominate: Parts["nominate"] = (state, pod, preemption) => {
 export const isAssigned = ({ spec }: Pod): boolean => Boolean(spec.nodeName)
 
 export const defaultParts: Parts = {
+  informers: makeInformers(),
   plugins: defaultPlugins,
   best,
   tieBreak: (draws, pod, nodes) => nodes[draws.below("scheduler/tie", pod.uid, nodes.length)]!,

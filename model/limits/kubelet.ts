@@ -19,6 +19,8 @@ export const imagePullBackOff_ms = 10_000 // imageBackOffPeriod; kubelet.go, v1.
 export const imagePullBackOff_max_ms = 300_000 // MaxImageBackOff; kubelet.go, v1.36
 export const stopGrace_min_s = 2 // minimumGracePeriodInSeconds; kuberuntime_container.go, v1.36
 export const podGrace_min_s = 1 // calculateEffectiveGracePeriod; pod_workers.go, v1.36
+/** The shortest wait for a pod that is evicted or preempted. */
+export const killWait_min_s = 10 // minTimeout in killPodNow; pod_workers.go, v1.36
 export const statusFullSync_ms = 10_000 // syncPeriod of the status manager; status/status_manager.go, v1.36
 export const runtimeStatusPeriod_ms = 5_000 // updateRuntimeUp; kubelet.go, v1.36
 /** The runtime counts as down when its last status is this old. */

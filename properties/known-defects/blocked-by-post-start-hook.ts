@@ -38,6 +38,7 @@ export const blockedByHook: KnownDefect = {
   breaks: [
     "scheduler.scheduled-pod-runs",
     "storage.pod-with-claims-runs",
+    "kubelet.terminating-pod-removed",
     "kubelet.active-deadline-enforced",
     "kubelet.container-statuses-converge",
     "kubelet.status-reported-promptly",

@@ -27,6 +27,7 @@ const cause = (finding: Finding, history: History): boolean => {
     const isInherited = hasInherited(history, pod.metadata.uid, name, containerID)
     if (finding.id === "kubelet.readiness-loss-justified") return isInherited && !ready && started !== true
     if (run.started.seq > restarted && !isInherited) return false
+    if (finding.id === "kubelet.liveness-failure-kills") return started === true
     // The probe's first result takes `started` back, but not `ready`.
     return ready && (finding.id === "kubelet.ready-needs-probe-success" || started !== true)
   })
@@ -42,6 +43,7 @@ export const startupProbeSkipped: KnownDefect = {
   isSimulated: false,
   components: ["kubelet"],
   breaks: [
+    "kubelet.liveness-failure-kills",
     "kubelet.ready-needs-probe-success",
     "kubelet.pod-status-follows-containers",
     "kubelet.readiness-loss-justified"

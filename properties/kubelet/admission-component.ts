@@ -8,12 +8,14 @@ import { isOver } from "#model/pod/phase.ts"
 import type { History } from "#properties/framework/history.ts"
 import { backTo } from "#properties/framework/history/versioned.ts"
 import { kubeletComponent, uidsOn } from "#properties/kubelet/component.ts"
-import { machineOf, postedPod, pressures } from "#properties/kubelet/facts.ts"
+import { machineOf, postedPod, pressures, clockTolerance_ms } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets, type Worker } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import type { Decision } from "#properties/framework/specification/component.ts"
 import type { NodeObserver } from "#properties/framework/specification/node-component.ts"
+import { waitingStaticPods } from "#properties/kubelet/waiting-static-pods.ts"
+import { killTimeout_ms } from "#model/kubelet/stops/grace-period.ts"
 
 /**
  * The resources that the node last reported, which always include its pods. A Node that a user recreated has none, or
@@ -88,6 +90,7 @@ const mostOthers = (history: History, kubelet: string, uid: string): ReadonlyArr
     ...bound.map(({ metadata }) => metadata),
     ...history.containers.onNode(machine),
     // A kubelet counts a static pod before its predecessor has ended.
+    ...waitingStaticPods(history, kubelet).map(({ metadata }) => metadata),
     ...[...history.part(Manifests).current.values()]
       .filter(({ pod }) => pod.spec.nodeName === machine)
       .map(({ pod }) => pod.metadata)
@@ -155,6 +158,15 @@ const messageViews = (
   return leavingOf(history, kubelet).length > 0 ? [] : views.map((view) => ({ ...view, others }))
 }
 
+/** True if the kubelet has preempted the pod for the one that it admits now, and has waited for it in vain. */
+const isGivenUp = (history: History, victim: Pod, admission: Line): boolean => {
+  const { evictions = [] } = history.part(Kubelets).worker(admission.actor, victim.metadata.uid) ?? {}
+  const preempted = evictions.find(({ entity }) => entity === admission.entity)
+  if (preempted === undefined) return false
+  const timeout_ms = killTimeout_ms(victim.spec.terminationGracePeriodSeconds)
+  return admission.clock_ms - preempted.clock_ms >= timeout_ms - clockTolerance_ms
+}
+
 const observer = (history: History): NodeObserver<View, Write> => {
   const kubelets = history.part(Kubelets)
   history.part(Manifests)
@@ -174,7 +186,8 @@ const observer = (history: History): NodeObserver<View, Write> => {
       const worker = pod && kubelets.worker(actor, entity)
       if (pod === undefined || worker === undefined) return undefined
       if (event.type === "podWorker.started") {
-        const view = viewOf(history, actor, pod)
+        const current = viewOf(history, actor, pod)
+        const view = { ...current, others: current.others.filter((other) => !isGivenUp(history, other, line)) }
         return inAny(
           { type: "pod.admitted" },
           nodesOf(history, actor).map((node) => ({ ...view, node }))

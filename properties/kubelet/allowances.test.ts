@@ -241,16 +241,16 @@ it("a container is killed without a stop request only if the runtime was down du
   expect([afterCrashAt(61_000), afterCrashAt(30_000)]).toEqual([false, true])
 })
 
-it("a pod waits for a preemption no longer than the victim's grace period", () => {
+it("a pod waits for a preemption only until the victim has stopped", () => {
   const late = { at_ms: 31_000, type: "pod.create", name: "late", spec: withMain() }
   const events = runOf({ p: requesting("3") }, 90_000, [], [manifest(30_000, requesting("3")), late])
   expect(events("podWorker.preempted")).toHaveLength(1)
   const isLate = (delay_ms) =>
     violates("kubelet.admission-prompt", delayed(events.lines, events("podWorker.started").at(-1), delay_ms))
-  expect([isLate(29_000), isLate(45_000)]).toEqual([false, true])
+  expect([isLate(3_000), isLate(29_000)]).toEqual([false, true])
   const startsLate = (delay_ms) =>
     violates("kubelet.image-pulled-promptly", delayed(events.lines, events("container.created").at(-1), delay_ms))
-  expect([startsLate(29_000), startsLate(45_000)]).toEqual([false, true])
+  expect([startsLate(3_000), startsLate(29_000)]).toEqual([false, true])
 })
 
 it("a static pod waits for no live read of the Node once every pod with a selector is admitted", () => {

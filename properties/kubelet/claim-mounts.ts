@@ -15,7 +15,7 @@ import { isActive } from "#model/pod/phase.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { type Exemption, type Property, sharing } from "#properties/framework/property.ts"
 import { allowed, prompt } from "#properties/framework/specification/checks.ts"
-import type { Postponement } from "#properties/framework/specification/component.ts"
+import type { Decision, Postponement } from "#properties/framework/specification/component.ts"
 import type { NodeObserver } from "#properties/framework/specification/node-component.ts"
 import { kubeletComponent } from "#properties/kubelet/component.ts"
 import { prompt_ms } from "#properties/kubelet/facts.ts"
@@ -78,6 +78,9 @@ class MountObserver {
   /** When each volume was last unmounted, by its handle. */
   readonly #unmounted_ms = new Map<string, number>()
 
+  /** The machines that shut down, or hang and will be reset. They lose their mounts without their kubelets. */
+  readonly #down = new Set<string>()
+
   constructor(history: History) {
     this.#history = history
     history.part(Runs)
@@ -97,6 +100,8 @@ class MountObserver {
       name: declared.name,
       isBound: claim.status.phase === "Bound",
       isAbandoned: isAbandoned(this.#history, pod, claim),
+      // Deviates: Every CSI volume counts as attachable, because the simulated driver needs attachments.
+      isAttachable: persistentVolume === undefined || persistentVolume.spec.csi !== undefined,
       isReportedInUse: nodes.some(({ status }) => status.volumesInUse?.includes(uniqueName)),
       isAttached: isListed && attachment?.status.attached === true && !hasDeletionTimestamp(attachment),
       isMounted: this.#mounts.has(`${pod.metadata.uid} ${declared.name}`)
@@ -153,16 +158,32 @@ class MountObserver {
     return this.#viewWith(pod, node === undefined ? [] : [node])
   }
 
-  readonly decisionAt: NodeObserver<View, Write>["decisionAt"] = ({ at_ms, event }) => {
+  #unmountOf({ node, podUid, volume }: Omit<Mount, "handle">): Decision<View, Write> | undefined {
+    const subject = this.#history.now.pods.known(podUid)
+    if (subject === undefined || this.#down.has(node)) return undefined
+    const isRunning = this.#history.containers.ofUid(podUid).some((container) => container.node === node)
+    const view = { ...this.#viewWith(subject, []), isRunning }
+    return { write: { type: "volume.unmounted", volume }, subject, isExact: true, someView: (allows) => allows(view) }
+  }
+
+  readonly decisionAt: NodeObserver<View, Write>["decisionAt"] = ({ at_ms, entity, event }) => {
     if (event.type !== "volume.mounted" && event.type !== "volume.unmounted") return undefined
     const { faultFree, now } = this.#history
+    if (event.type === "volume.unmounted") return this.#unmountOf(event)
     const subject = now.pods.get(event.podUid)
     const versions = [...now.nodes.history(event.node)].flatMap(({ object }) => object ?? [])
     const node = now.nodes.named(event.node)
     if (subject === undefined || node === undefined) return undefined
     // A Node that was just created again has no status yet. After a fault, a kubelet may act on an older Node too.
     const isCurrent = faultFree.isSinceStart && at_ms > now.nodes.first(node.metadata.uid)!.at_ms + prompt_ms
-    const view = this.#viewWith(subject, isCurrent ? [node] : versions)
+    const current = this.#viewWith(subject, isCurrent ? [node] : versions)
+    // A kubelet verifies an attachment once, and does not notice if the volume is detached afterwards.
+    const wasAttached = versions.some(({ status }) =>
+      status.volumesAttached?.some(({ name }) => name.endsWith(`^${entity}`))
+    )
+    const asVerified = (volume: Volume): Volume =>
+      volume.name === event.volume ? { ...volume, isAttached: wasAttached } : volume
+    const view = { ...current, volumes: current.volumes.map(asVerified) }
     if (!view.volumes.some(({ name }) => name === event.volume)) return undefined
     const write = { type: event.type, volume: event.volume }
     return { write, subject, isExact: isCurrent, someView: (allows) => allows(view) }
@@ -172,6 +193,8 @@ class MountObserver {
     const { at_ms, entity, event } = line
     const claim = committed(line, "persistentvolumeclaims")?.object
     if (claim !== undefined) return this.#usersOf(claim).map(({ metadata }) => metadata.uid)
+    if (event.type === "machine.shutdownBegan" || event.type === "machine.hung") this.#down.add(entity)
+    if (event.type === "machine.unitsStarted") this.#down.delete(entity)
     if (event.type === "volume.mounted")
       this.#mounts.set(`${event.podUid} ${event.volume}`, { ...event, handle: entity })
     if (event.type === "volume.unmounted") {
@@ -211,7 +234,10 @@ const mounter = kubeletComponent<View, Write>(
       "container.started",
       "container.exited",
       "podWorker.started",
-      "podWorker.terminating"
+      "podWorker.terminating",
+      "machine.shutdownBegan",
+      "machine.hung",
+      "machine.unitsStarted"
     ],
     outputs: ["volume.mounted", "volume.unmounted"],
     needs: [...Runs.needs, ...Kubelets.needs, "faults", "persistentvolumeclaims", "persistentvolumes"]
@@ -234,8 +260,14 @@ export const claimMounts: ReadonlyArray<Property> = sharing<Property>({ trust },
   allowed(mounter, {
     id: "kubelet.volume-in-use-before-mount",
     invariants: [60],
-    says: "a Node lists a volume in volumesInUse before the kubelet mounts it",
-    conditions: { "volume.mounted": ["isReportedInUse"] }
+    says: "a Node lists an attachable volume in volumesInUse and volumesAttached before the kubelet mounts it",
+    conditions: { "volume.mounted": ["isReportedInUse", "isAttached"] }
+  }),
+  allowed(mounter, {
+    id: "kubelet.unmount-after-containers-stop",
+    invariants: [60],
+    says: "a pod's volume is unmounted only when none of the pod's containers is running",
+    conditions: { "volume.unmounted": "all" }
   }),
   prompt(mounter, {
     id: "kubelet.volumes-mounted-promptly",

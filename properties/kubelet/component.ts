@@ -2,8 +2,6 @@
 import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
 import type { Exit, Run as RunView, Sandbox } from "#model/kubelet/runs.ts"
-import { gracePeriod_s } from "#model/kubelet/stops/grace-period.ts"
-import { terminationGracePeriod_s } from "#model/limits.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
@@ -14,9 +12,11 @@ import type { Stored } from "#properties/framework/history/store.ts"
 import { isNodeReady, machineOf, syncRetry_ms } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { type Exited, type Run, Runs } from "#properties/kubelet/runs.ts"
-import type { Component, Postponement } from "#properties/framework/specification/component.ts"
+import type { Component } from "#properties/framework/specification/component.ts"
 import { nodeComponent, type NodeObserver } from "#properties/framework/specification/node-component.ts"
 import { retryBackoff } from "#properties/framework/specification/watch.ts"
+import { Waits } from "#properties/kubelet/waits.ts"
+import { postponementsOf } from "#properties/kubelet/waits/wait.ts"
 
 /** A kubelet sends the requests for its pods one at a time. */
 const perPod_ms = 150 // ASSUMED
@@ -63,22 +63,6 @@ const subjectsAt = (
   return isSame ? none : uidsOn(history, node.object.metadata.name)
 }
 
-const preemptionInProgress = {
-  name: "preemption-in-progress",
-  reason: "Kubernetes' kubelet handles no other pod while it waits for a preempted one to stop (HandlePodAdditions)."
-}
-
-export const preemptionWaits = (history: History, { spec }: Pod): ReadonlyArray<Postponement> => {
-  const victims = history.part(Kubelets).workers(`kubelet/${spec.nodeName}`)
-  return victims.flatMap(({ evictions, uid }) => {
-    const preempted = evictions.find(({ event }) => event.type === "podWorker.preempted")
-    if (preempted === undefined) return []
-    const victim = history.now.pods.versions(uid)[0]?.object
-    const grace_s = victim === undefined ? terminationGracePeriod_s : gracePeriod_s(victim)
-    return { exemption: preemptionInProgress, until_ms: preempted.at_ms + grace_s * 1_000 }
-  })
-}
-
 type Described<View, Write extends AnyWrite> = Required<
   Pick<Component<View, Write>, "decides" | "events" | "needs" | "outputs" | "specification">
 >
@@ -103,6 +87,7 @@ export const kubeletComponent = <View, Write extends AnyWrite>(
     reaction_ms: 0,
     observer: (history) => {
       const kubelets = history.part(Kubelets)
+      const waits = history.part(Waits)
       const own = observerOf(history)
       return {
         ...own,
@@ -117,7 +102,7 @@ export const kubeletComponent = <View, Write extends AnyWrite>(
           const failed_ms = kubelets.get(`kubelet/${(pod as Pod).spec.nodeName}`).failed?.at_ms ?? -Infinity
           return [
             { exemption: afterFailedRequest, until_ms: failed_ms + syncRetry_ms },
-            ...preemptionWaits(history, pod as Pod),
+            ...postponementsOf(waits.ofNode(pod as Pod)),
             ...(own.waits?.(pod, work, cause) ?? [])
           ]
         }

@@ -13,7 +13,8 @@ import {
   about, always, type Always, type Invariants, type MonitorResult, needing, type Violation
 } from "#properties/framework/property.ts"
 import { needsOf } from "#properties/framework/required-events.ts"
-import { preemptionWaits } from "#properties/kubelet/component.ts"
+import { Waits } from "#properties/kubelet/waits.ts"
+import { endOf_ms } from "#properties/kubelet/waits/wait.ts"
 
 interface Deadline {
   readonly pod: Pod
@@ -31,6 +32,7 @@ const extension_ms_max = 8 * syncRetry_ms // ASSUMED
 export class Deadlines {
   readonly #history: History
   readonly #kubelets: Kubelets
+  readonly #waits: Waits
   readonly #open = new Map<string, Deadline>()
   /** No open deadline is missed until then. */
   #earliest_ms = Infinity
@@ -38,6 +40,7 @@ export class Deadlines {
   constructor(history: History) {
     this.#history = history
     this.#kubelets = history.part(Kubelets)
+    this.#waits = history.part(Waits)
   }
 
   /** `what` describes the pod for as long as the action is outstanding. An open deadline is not moved. */
@@ -57,9 +60,7 @@ export class Deadlines {
     if (at_ms <= this.#earliest_ms) return undefined
     let earliest_ms = Infinity
     for (const deadline of this.#open.values()) {
-      for (const { until_ms } of preemptionWaits(this.#history, deadline.pod)) {
-        deadline.since_ms = Math.max(deadline.since_ms, until_ms)
-      }
+      deadline.since_ms = Math.max(deadline.since_ms, Math.min(at_ms, endOf_ms(this.#waits.ofNode(deadline.pod))))
       const { allowed_ms, pod, since_ms, what } = deadline
       earliest_ms = Math.min(earliest_ms, since_ms + allowed_ms)
       if (at_ms - since_ms <= allowed_ms) continue

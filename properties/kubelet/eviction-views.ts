@@ -13,6 +13,8 @@ import { isRunning, machineOf } from "#properties/kubelet/facts.ts"
 import { Kubelets, type Resource, resourceOf } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs, usedBytes } from "#properties/kubelet/runs.ts"
+import { lastingOf } from "#model/objects/pod/roles.ts"
+import { quantity } from "#model/objects/quantity.ts"
 
 type Eviction = LineOf<"shortage.evicted">
 
@@ -53,18 +55,27 @@ const isMeasured = (history: History, { metadata }: Pod): boolean =>
   history.part(NodeFaults).areOnly("machine.pressure") &&
   history.at_ms - history.part(Runs).changed_ms(metadata.uid) >= request_ms
 
+/** A simulated program writes only to volumes, which count against the sum of the containers' limits. */
+const exceedsStorageLimit = (history: History, pod: Pod): boolean => {
+  const limits = lastingOf(pod.spec).flatMap(({ resources }) => resources?.limits?.["ephemeral-storage"] ?? [])
+  const limit_bytes = limits.reduce((sum, limit) => sum + quantity(limit), 0)
+  return limits.length > 0 && history.part(Directories).ofPod(pod) > limit_bytes
+}
+
 /** The view before the pass evicts a pod for a limit. It needs no other pod. */
 export const limitView = (history: History, pod: Pod): View => ({
   pod: candidateOf(history, pod, "disk", 0),
   others: [],
   volumeOverLimit: history.part(Directories).overLimit(pod),
+  exceedsStorageLimit: exceedsStorageLimit(history, pod),
   hasEvictedForLimit: false,
   isAwaitingCleanup: false
 })
 
 /** The same for the work that is due. A pod that ends anyway needs no eviction. */
 export const dueView = (history: History, pod: Pod): View => {
-  const view = limitView(history, pod)
+  // The simulated kubelet enforces no ephemeral-storage limit, so a run demands no eviction for one.
+  const view = { ...limitView(history, pod), exceedsStorageLimit: false }
   const worker = history.part(Kubelets).worker(`kubelet/${pod.spec.nodeName}`, pod.metadata.uid)
   const isLive = isActive(pod) && worker?.state === "syncing" && worker.evictions.length === 0
   return isLive ? view : { ...view, volumeOverLimit: undefined }

@@ -33,6 +33,5 @@ export const rejectedOrPreempted: Exemption = {
 
 export const syncInProgress: Exemption = {
   name: "sync-in-progress",
-  reason:
-    "A kubelet does nothing else for a pod while the pod's sync pulls an image, mounts a volume or stops a container."
+  reason: "A kubelet does nothing else for a pod while the pod's sync waits for an image, a volume, a hook or a stop."
 }

@@ -13,15 +13,13 @@
 import { gracePeriod_s, stopTimeout_ms } from "#model/kubelet/stops/grace-period.ts"
 import { relistWait_ms, runtimeRequestTimeout_ms, syncErrorBackOff_ms } from "#model/limits/kubelet.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { lastingOf } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/framework/history.ts"
 import { slow, sync_ms } from "#properties/framework/history/bounds.ts"
-import { Kubelets } from "#properties/kubelet/kubelets.ts"
-import { blocked_ms } from "#properties/kubelet/long-syncs.ts"
+import { Kubelets, type Termination } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
-import { PullTimes } from "#properties/kubelet/pull-times.ts"
-import { Runs } from "#properties/kubelet/runs.ts"
 import { about, always, needing, type Property, simulatorOnly, type Violation } from "#properties/framework/property.ts"
+import { Waits } from "#properties/kubelet/waits.ts"
+import { endOf_ms, type Wait } from "#properties/kubelet/waits/wait.ts"
 
 /** A failed call is retried, and a call to a slow runtime is not abandoned before its timeout. */
 const recoveryTime_ms = 2 * syncErrorBackOff_ms + runtimeRequestTimeout_ms
@@ -35,26 +33,20 @@ const faultyUntil_ms = (history: History, machine: string): number => Math.max(-
 ].map(({ to_ms }) => to_ms))
 
 /**
- * The time before which a stop does not know of a deletion that was observed at `from_ms`. A pod worker takes an update
- * and then waits for the next relist (podWorkerLoop), so a termination for another reason may begin that much later.
+ * True if the termination does not know of a deletion that was observed at `from_ms`. A pod worker takes an update and
+ * then waits for the next relist (podWorkerLoop), so a termination for another reason may begin that much later.
  */
-const decidedUntil_ms = (history: History, { metadata: { uid }, spec }: Pod, from_ms: number): number => {
-  const [first] = history.part(Kubelets).worker(`kubelet/${spec.nodeName}`, uid)?.terminations ?? []
-  const isForOther = first !== undefined && first.event.reason !== "deleted" && first.at_ms < from_ms + relistWait_ms
-  return isForOther ? Math.max(from_ms, first.at_ms + sync_ms) : from_ms
-}
+const isForOtherReason = ({ at_ms, event }: Termination, from_ms: number): boolean =>
+  event.reason !== "deleted" && at_ms < from_ms + relistWait_ms
 
-/**
- * How long a stop that was decided before `from_ms` may still occupy the pod's worker. No event shows a preStop hook.
- */
-const occupied_ms = (history: History, pod: Pod, from_ms: number): number => {
-  const { metadata: { uid }, spec } = pod
-  const until_ms = decidedUntil_ms(history, pod, from_ms)
-  return Math.max(
-    lastingOf(spec).some(({ lifecycle }) => lifecycle?.preStop !== undefined)
-      ? gracePeriod_s(history.now.pods.first(uid)!.object!) * 1_000 : 0,
-    ...history.part(Runs).ofPod(uid).flatMap(({ exits, stops }) => stops.filter(({ at_ms }) => at_ms < until_ms)
-      .map(({ at_ms, event }) => Math.min(at_ms + event.grace_ms, exits[0]?.at_ms ?? Infinity) - from_ms)))
+/** How long the pod's worker stays busy with what it had begun when it observed a deletion at `from_ms`. */
+const occupied_ms = (history: History, pod: Pod, from_ms: number, cancelsStops: boolean): number => {
+  const waits = history.part(Waits)
+  const [first] = history.part(Kubelets).worker(pod.spec.nodeName!, pod.metadata.uid)?.terminations ?? []
+  const isStopping = !cancelsStops && first !== undefined && isForOtherReason(first, from_ms)
+  const earlier = [...waits.ofNode(pod), ...waits.beforeTermination(pod), ...isStopping ? waits.ofTermination(pod) : []]
+  const isCancelled = ({ kind }: Wait): boolean => cancelsStops && (kind === "stop" || kind === "preStop")
+  return Math.max(0, endOf_ms(earlier.filter((wait) => !isCancelled(wait))) - from_ms)
 }
 
 /** Describes a grace period of the pod that should have ended, if any. An operation in progress finishes first. */
@@ -68,8 +60,7 @@ const checkGracePeriods =
     if (report === undefined || history.at(report.revision).pods.get(uid) === undefined) continue
     const observed_ms = report.at_ms
     const grace_ms = stopTimeout_ms(gracePeriod_s(object) * 1_000)
-    const allowed_ms = grace_ms + sync_ms + blocked_ms(history, object, observed_ms)
-      + (cancelsStops ? 0 : occupied_ms(history, object, observed_ms))
+    const allowed_ms = grace_ms + sync_ms + occupied_ms(history, object, observed_ms, cancelsStops)
     const within_ms = faultFree.doClocksAgree ? allowed_ms : slow(allowed_ms)
     if (at_ms - observed_ms > within_ms
       && at_ms - faultyUntil_ms(history, machine) > within_ms + slow(recoveryTime_ms)) {
@@ -85,10 +76,7 @@ const checkGracePeriods =
 const enforced = (id: string, says: string, cancelsStops: boolean): Property =>
   needing(["pods", "runtimes", "informers", "processes", ...NodeFaults.needs], always(id, says, [46, 47],
     (history) => {
-      history.part(NodeFaults)
-      history.part(Kubelets)
-      history.part(Runs)
-      history.part(PullTimes)
+      history.part(Waits)
       /** The terminating pods that may be running. */
       const terminating = new Set<string>()
       const firstOverdue = (): Violation | undefined => {

@@ -22,6 +22,8 @@ import {
   type MonitorResult, type Property, satisfied, simulatorOnly, withTraits
 } from "#properties/framework/property.ts"
 import { hasRefusedContainer } from "#properties/framework/obstacles/refusals.ts"
+import { Waits } from "#properties/kubelet/waits.ts"
+import { endOf_ms } from "#properties/kubelet/waits/wait.ts"
 
 /** Keeps the deadlines of the bound pods for which no container has been created yet. */
 const waitsForImages = (history: History, deadlines: Deadlines, images: Images) => {
@@ -79,6 +81,7 @@ const waitsForImages = (history: History, deadlines: Deadlines, images: Images) 
 }
 
 interface Demand {
+  readonly pod: Pod
   readonly isAlways: boolean
   /** A kubelet observes a pod's removal with a delay, and that cancels no queued pull (puller.go). */
   readonly until_ms: number
@@ -87,11 +90,13 @@ interface Demand {
 class Demands {
   static readonly hears = ["pods.", "podWorker.started", "podWorker.forgotten"] as const
   readonly #manifests: Manifests
+  readonly #waits: Waits
   /** By machine and image, and by pod. */
   readonly #all = new ByActor<Demand>()
 
   constructor(history: History) {
     this.#manifests = history.part(Manifests)
+    this.#waits = history.part(Waits)
   }
   onEvent(line: Line): void {
     const { at_ms, entity, event } = line
@@ -106,17 +111,21 @@ class Demands {
     }
     this.#set(pod, isGone ? at_ms + prompt_ms : Infinity)
   }
-  #set({ metadata: { uid }, spec }: Pod, until_ms: number): void {
+  #set(pod: Pod, until_ms: number): void {
+    const { metadata: { uid }, spec } = pod
     for (const { image, imagePullPolicy, name } of containersOf(spec)) {
       this.#all.set(`${spec.nodeName} ${image}`, `${uid}/${name}`,
-        { isAlways: imagePullPolicy === "Always", until_ms })
+        { pod, isAlways: imagePullPolicy === "Always", until_ms })
     }
   }
   /** The demands for a pull that may have been queued since `queued_ms`. */
   of(machine: string, image: string, queued_ms: number): ReadonlyArray<Demand> {
     const key = `${machine} ${image}`
-    for (const [container, { until_ms }] of [...this.#all.of(key)]) {
-      if (until_ms < queued_ms) this.#all.take(key, container)
+    for (const [container, { pod, until_ms }] of [...this.#all.of(key)]) {
+      if (until_ms >= queued_ms) continue
+      // A sync goes on with the spec with which it began, after any hook or stop.
+      const ofSync = this.#waits.beforeTermination(pod).filter(({ kind }) => kind !== "pull")
+      if (endOf_ms(ofSync) + prompt_ms < queued_ms) this.#all.take(key, container)
     }
     return Array.from(this.#all.of(key), ([, demand]) => demand)
   }

@@ -34,6 +34,8 @@ export interface Kubelet {
   readonly ended?: Line
   /** The last request that failed and is retried after a backoff. */
   readonly failed?: Line
+  /** The last request that the API server has refused with 403. */
+  readonly forbidden?: Line
   /** By resource: the event that entered the current state of the chart kubelet.shortage. */
   readonly shortages: Readonly<Partial<Record<Resource, Line>>>
   readonly workers: ReadonlyMap<string, Worker>
@@ -72,7 +74,9 @@ export class Kubelets {
       case "kubelet.registered": return change({ registered: line })
       case "kubelet.synced": return change({ synced: line })
       case "shutdown.began": return change({ shutdown: line })
-      case "request.answered": return event.code >= 400 && event.code !== 404 ? change({ failed: line }) : undefined
+      case "request.answered":
+        if (event.code === 403) change({ forbidden: line })
+        return event.code >= 400 && event.code !== 404 ? change({ failed: line }) : undefined
       case "request.postponed":
       case "request.outcomeUnknown":
       case "request.unreached": return change({ failed: line })

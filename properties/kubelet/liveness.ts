@@ -11,6 +11,7 @@ import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { withoutKubelet } from "#properties/framework/obstacles/pods.ts"
 import { about, eventually, leadsTo, needing, type Property, sometimes } from "#properties/framework/property.ts"
 import { guaranteeAfterFaults, unlessAny } from "#properties/framework/specification/guarantee.ts"
+import { Waits, whileBlocked } from "#properties/kubelet/waits.ts"
 
 const nodeIsGone = unlessAny(withoutKubelet)
 
@@ -21,19 +22,21 @@ const terminatingPodIsRemoved = guaranteeAfterFaults({
   restarts: ({ metadata }, previous) =>
     metadata.deletionGracePeriodSeconds !== previous.metadata.deletionGracePeriodSeconds,
   step: "removal",
+  uses: [Waits],
+  unless: [whileBlocked],
   by: ({ spec }) => `kubelet/${spec.nodeName}`,
   within: `The pod's grace period on a slow clock and ${stops_ms} ms, from the end of the faults`,
   within_ms: (pod) => slow(gracePeriod_s(pod) * 1000) + stops_ms,
   detail: ({ spec, status }) => `it is still ${status.phase} on ${spec.nodeName}; expected it to be removed`
 })
 
-/** The deadline is noticed between syncs, and a sync may wait for a volume, or without end for a postStart hook. */
+/** The deadline is noticed between syncs, and a sync may wait for a volume. */
 const deadlineIsEnforced = leadsTo({
-  id: "kubelet.active-deadline-enforced", uses: [CloudMachines], needs: ["nodes"], isOurs: true,
+  id: "kubelet.active-deadline-enforced", uses: [CloudMachines, Waits], needs: ["nodes"], isOurs: true,
   says: "a pod with activeDeadlineSeconds eventually ends once that time has passed",
   each: "pods",
   while: (pod) => pod.spec.activeDeadlineSeconds !== undefined && Boolean(pod.status.startTime) && isActive(pod),
-  unless: [...nodeIsGone, clockSkew],
+  unless: [...nodeIsGone, clockSkew, whileBlocked],
   by: ({ spec }) => `kubelet/${spec.nodeName}`,
   within: `activeDeadlineSeconds, the grace period and ${attachWait_ms + stops_ms} ms, from the end of the faults`,
   within_ms: (pod) => (pod.spec.activeDeadlineSeconds! + gracePeriod_s(pod)) * 1000 + attachWait_ms + stops_ms,

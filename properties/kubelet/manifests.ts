@@ -16,6 +16,11 @@ export interface Manifest {
   readonly since: Line
 }
 
+/** A manifest that the event `until` has removed or replaced. */
+export interface FormerManifest extends Manifest {
+  readonly until: Line
+}
+
 export class Manifests {
   static readonly needs = ["users", "machines"] as const
   readonly hears = ["operation.invoked", "operation.completed", "machine.diskReplaced"] as const
@@ -26,8 +31,8 @@ export class Manifests {
   readonly #current = new ValueHistory<ReadonlyMap<string, Manifest>>(new Map())
   /** By the pod's name: the number of writes and removals in progress. */
   readonly #writers: Timelines<number>
-  /** By uid: the sequence number at which the manifest was last removed or replaced. */
-  readonly #displaced: Timelines<number>
+  /** By uid: the last period in which the manifest existed. */
+  readonly #displaced: Timelines<FormerManifest>
 
   constructor(moment: Moment) {
     this.#moment = moment
@@ -53,7 +58,7 @@ export class Manifests {
     const current = new Map(this.current)
     const before = current.get(name)?.pod.metadata.uid
     if (before === pod?.metadata.uid) return
-    if (before !== undefined) this.#displaced.set(before, since.seq)
+    if (before !== undefined) this.#displaced.set(before, { ...current.get(name)!, until: since })
     if (pod === undefined) current.delete(name)
     else current.set(name, { pod, since })
     this.#current.set(since.seq, current)
@@ -71,6 +76,10 @@ export class Manifests {
   get current(): ReadonlyMap<string, Manifest> {
     return this.#current.at(this.#moment)
   }
+  formerOn(machine: string): ReadonlyArray<FormerManifest> {
+    const all = [...this.#pods.at(this.#moment).keys()].flatMap((uid) => this.#displaced.get(uid) ?? [])
+    return all.filter(({ pod }) => pod.spec.nodeName === machine)
+  }
   isChanging(name: string): boolean {
     return (this.#writers.get(name) ?? 0) > 0
   }
@@ -78,7 +87,7 @@ export class Manifests {
   unchanged(uid: string, seq = Infinity): Manifest | undefined {
     const name = this.get(uid)?.metadata.name ?? ""
     const one = this.current.get(name)
-    const isKept = !this.isChanging(name) && (this.#displaced.get(uid) ?? -1) < seq
+    const isKept = !this.isChanging(name) && (this.#displaced.get(uid)?.until.seq ?? -1) < seq
     return isKept && one?.pod.metadata.uid === uid ? one : undefined
   }
 }

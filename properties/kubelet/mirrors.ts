@@ -16,6 +16,8 @@ import { Manifests } from "#properties/kubelet/manifests.ts"
 import {
   about, always, type MonitorResult, type Property, satisfied, sometimes
 } from "#properties/framework/property.ts"
+import { Waits } from "#properties/kubelet/waits.ts"
+import { isMirrorRefused } from "#properties/kubelet/refused-mirrors.ts"
 
 /** Omits volumeMounts, because the API server adds one for the service account token. */
 const plain = ({ containers, restartPolicy, terminationGracePeriodSeconds }: Pod["spec"]): object =>
@@ -50,6 +52,7 @@ const mirroredWithin = (
   wrong: (history: History, pod: Pod, mirror: Pod | undefined) => string | undefined
 ): Property => always(id, says, [], (history) => {
   const [kubelets, manifests] = [history.part(Kubelets), history.part(Manifests)]
+  const waits = history.part(Waits)
   /** By uid: the last time at which the kubelet had nothing to do, or could not do it. */
   const idle_ms = new Map<string, number>()
   const firstOverdue = (): MonitorResult => {
@@ -60,8 +63,10 @@ const mirroredWithin = (
       else {
         const mirror = history.now.pods.named(podKey(staticNamespace, pod.metadata.name))
         const found = wrong(history, pod, mirror?.metadata.annotations?.[mirrorKey] === uid ? mirror : undefined)
-        if (found === undefined || !wasInformed(history, since_ms)) idle_ms.set(uid, at_ms)
-        else if (at_ms - since_ms > within_ms) return about([mirror ?? pod],
+        // The mirror pod follows the manifest, even while the worker of a replaced pod is still in its sync.
+        const isOwed = found !== undefined && manifests.unchanged(uid) !== undefined && wasInformed(history, since_ms)
+        if (!isOwed) idle_ms.set(uid, at_ms)
+        else if (at_ms - Math.max(since_ms, waits.unblocked_ms(pod)) > within_ms) return about([mirror ?? pod],
           `static pod ${pod.metadata.name} ${found} since ${since_ms} ms`)
       }
     }
@@ -95,19 +100,19 @@ const awaitsNextSync = (history: History, { metadata: { name, uid } }: Node): bo
  */
 const isCreatedPromptly = mirroredWithin("kubelet.mirror-pod-created-promptly",
   "while no fault is active, an admitted static pod whose Node exists has a mirror pod within 10 s", sync_ms,
-  (history, { spec: { nodeName = "" } }, mirror) => {
+  (history, pod, mirror) => {
+    const { nodeName = "" } = pod.spec
     const node = history.now.nodes.named(nodeName)
     if (mirror !== undefined || node === undefined || node.metadata.deletionTimestamp !== undefined) return undefined
-    return awaitsNextSync(history, node) ? undefined : `has run on ${nodeName} without a mirror pod`
+    if (awaitsNextSync(history, node) || isMirrorRefused(history, pod)) return undefined
+    return `has run on ${nodeName} without a mirror pod`
   })
 
-/** A postStart hook can delay the status. */
 const isRunningPromptly = mirroredWithin("kubelet.mirror-pod-running-promptly",
   "while no fault is active, the mirror pod of a running static pod soon has phase Running",
   2 * statusFullSync_ms + sync_ms, ({ containers }, { metadata: { uid }, spec }, mirror) => {
     if (mirror === undefined || mirror.status.phase === "Running" || mirror.metadata.deletionTimestamp) return undefined
-    const doesRun = spec.containers.every(({ lifecycle, name }) =>
-      lifecycle?.postStart === undefined && containers.ofUid(uid).some((one) => one.name === name))
+    const doesRun = spec.containers.every(({ name }) => containers.ofUid(uid).some((one) => one.name === name))
     return doesRun ? `runs, but its mirror pod has been ${mirror.status.phase} instead of Running` : undefined
   })
 

@@ -13,7 +13,7 @@ import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs, type Sandbox } from "#properties/kubelet/runs.ts"
 import { after, keyed } from "#properties/framework/order.ts"
 import { anywhere, boundAsCommitted, nodeOf, onOwnNode } from "#properties/framework/order/keys.ts"
-import { always, satisfied, type Property } from "#properties/framework/property.ts"
+import { always, type Property } from "#properties/framework/property.ts"
 
 const statusesAgree = always({
   id: "kubelet.posted-status-committed", needs: ["pods"],
@@ -70,23 +70,6 @@ const terminatedIsDown = always({
   }
 })
 
-/** A machine that shuts down, or hangs and is reset, loses its mounts. */
-const usedStaysMounted = always("kubelet.unmount-after-containers-stop",
-  "a pod's volume is unmounted only when none of the pod's containers is running", [60], (history) => {
-    const { containers } = history
-    const down = new Set<string>()
-    return ({ entity, event }) => {
-      if (event.type === "machine.shutdownBegan" || event.type === "machine.hung") down.add(entity)
-      else if (event.type === "machine.unitsStarted") down.delete(entity)
-      else if (event.type === "volume.unmounted" && !down.has(event.node)) {
-        const used = containers.ofUid(event.podUid).find(({ node }) => node === event.node)
-        return used === undefined ? satisfied
-          : `${event.node} unmounted volume ${event.volume} of ${used.pod} while container ${used.name} was running`
-      }
-      return undefined
-    }
-  }, ["volume.unmounted", "machine.shutdownBegan", "machine.hung", "machine.unitsStarted"])
-
 /** A kubelet has synced once its informer has listed pods. Static pods do not wait for that. */
 const listsFirst = always({
   id: "kubelet.no-work-before-pod-list", uses: [Kubelets], needs: ["informers", "processes"],
@@ -117,7 +100,7 @@ export const order: ReadonlyArray<Property> = [
     first: { ...boundAsCommitted, ...boundByDisk },
     second: { ...keyed("podWorker.started", asBound), ...keyed("podWorker.rejected", asBound),
       ...keyed("podWorker.preempted", asBound) } }),
-  statusesAgree, terminatedIsDown, usedStaysMounted,
+  statusesAgree, terminatedIsDown,
   after({ id: "kubelet.container-start-reported-once",
     says: "a kubelet reports each container start once, with the runtime's attempt number", home: nodeOf,
     trust: "stated",

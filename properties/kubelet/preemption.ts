@@ -13,8 +13,9 @@ import { machineOf, using } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
-import { hasWaitingStaticPod } from "#properties/kubelet/waiting-static-pods.ts"
+import { waitingStaticPods } from "#properties/kubelet/waiting-static-pods.ts"
 import { always, type EventContext, type Property, sometimes } from "#properties/framework/property.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
 
 /** SystemCriticalPriority; pkg/apis/scheduling/types.go, v1.36. */
 const criticalPriority = 2_000_000_000
@@ -100,7 +101,7 @@ const isNextVictim = (context: EventContext<"podWorker.preempted">, uid: string,
 
 /** The admitted pods come from the kubelet's own events, which other properties check. */
 const choosesClosestVictims = always({
-  id: "kubelet.preemption-victims-minimal", ...using(Kubelets, Manifests, NodeFaults),
+  id: "kubelet.preemption-victims-minimal", ...using(Kubelets, Manifests, NodeFaults, Runs),
   says: "before any fault, a kubelet preempts the pods closest to the shortfall, lowest QoS class first",
   trust: { taken: "which pods it works on: no other pod gets a sandbox, and its reason for terminating one must be "
     + "true; that a pod has stopped: none of its sandboxes may be running then; which pods are evicted for "
@@ -114,7 +115,7 @@ const choosesClosestVictims = always({
     const manifests = history.part(Manifests)
     return manifests.isChanging(manifests.get(uid)?.metadata.name ?? "")
       || (now.pods.get(uid) === undefined && history.view(actor, "pods").get(uid) !== undefined)
-  }) || hasWaitingStaticPod(context.history, context.actor, context.entity) }],
+  }) || waitingStaticPods(context.history, context.actor).some(({ metadata }) => metadata.uid !== context.entity) }],
   check: ({ pod: name, victims }, context) => {
     const { actor, entity, history, now } = context
     const { spec } = podOrStatic(history, entity)!

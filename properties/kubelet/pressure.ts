@@ -26,8 +26,9 @@ import { refOfKey } from "#properties/framework/object-ref.ts"
 import {
   about, always, type Context, type Exemption, leadsTo, needing, type Property, satisfied, sometimes, type Violation
 } from "#properties/framework/property.ts"
-import { blocked_ms } from "#properties/kubelet/long-syncs.ts"
-import { PullTimes } from "#properties/kubelet/pull-times.ts"
+import { Waits } from "#properties/kubelet/waits.ts"
+import { endOf_ms } from "#properties/kubelet/waits/wait.ts"
+import { evictionOverride_s, killTimeout_ms } from "#model/kubelet/stops/grace-period.ts"
 
 const staleUsage: Exemption = {
   name: "stale-usage",
@@ -114,7 +115,11 @@ class Response {
     if (event.type === "podWorker.finished" && this.#victims.delete(entity)) this.#freeSince_ms = at_ms
     else if (event.type === "shortage.evicted") {
       this.#victims.set(event.podUid, at_ms)
-      this.#waitsUntil_ms = at_ms + this.#victims.size * evictionCleanup_ms_max
+      // The kubelet first waits for a victim whose worker is blocked, and only then for its cleanup.
+      const pod = this.#history.now.pods.known(event.podUid)
+      const blocked_ms = endOf_ms(pod === undefined ? [] : this.#history.part(Waits).beforeTermination(pod)) - at_ms
+      const killed_ms = blocked_ms > 0 ? killTimeout_ms(evictionOverride_s.soft) : 0
+      this.#waitsUntil_ms = at_ms + killed_ms + this.#victims.size * evictionCleanup_ms_max
     } else if (event.type.startsWith("shortage.")) this.#signals.get(resourceOf(entity))!.state_ms = at_ms
   }
 
@@ -126,8 +131,8 @@ class Response {
     for (const [uid, since_ms] of this.#victims) {
       if (workers.get(uid)?.terminations.length !== 0) continue
       const pod = history.now.pods.known(uid)
-      const delay_ms = pod === undefined ? 0 : blocked_ms(history, pod, since_ms)
-      if (at_ms - since_ms > delay_ms + prompt_ms) {
+      const blocked_ms = endOf_ms(pod === undefined ? [] : history.part(Waits).beforeTermination(pod))
+      if (at_ms - Math.max(since_ms, blocked_ms) > prompt_ms) {
         return about([pod], `pod ${uid} was evicted at ${since_ms} ms but has not begun terminating`)
       }
     }
@@ -185,7 +190,7 @@ const concerned = (responses: ReadonlyMap<string, Response>, line: Line): Iterab
 const relievesPressure = always("kubelet.pressure-relieved",
   "if pressure is the only fault, a kubelet detects and reports it, and evicts pods until it ends", [57], (history) => {
     const faults = history.part(NodeFaults)
-    for (const part of [Kubelets, Runs, Directories, PullTimes]) history.part<Part>(part)
+    for (const part of [Kubelets, Runs, Directories, Waits]) history.part<Part>(part)
     const responses = new Map<string, Response>()
     return (line) => {
       const { actor, event } = line

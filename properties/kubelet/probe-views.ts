@@ -8,8 +8,15 @@ import type { History } from "#properties/framework/history.ts"
 import { noticed_ms, slow } from "#properties/framework/history/bounds.ts"
 import { clockTolerance_ms, statusesOf, wasPaused } from "#properties/kubelet/facts.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
-import { containerOf, failsItsHook, failuresOf, isPredictable, pauseOf } from "#properties/kubelet/programs.ts"
-import type { StartedRun } from "#properties/kubelet/runs.ts"
+import {
+  containerOf,
+  failsItsHook,
+  failuresOf,
+  isPredictable,
+  pauseOf,
+  isPortClosed
+} from "#properties/kubelet/programs.ts"
+import { Runs, type StartedRun } from "#properties/kubelet/runs.ts"
 
 /** A status that was sent before a probe succeeded may be committed after it. */
 export const sent_ms: number = noticed_ms + requestTimeout_ms
@@ -29,10 +36,35 @@ const mayHaveBeenLate = (history: History, { machine, started: { at_ms } }: Star
   return isSlow || wasPaused(history, `container-runtime/${machine}`, at_ms)
 }
 
-const probesOf = (run: StartedRun, container: Container, isLate: (probe: Probe) => boolean): Instance["probes"] => {
+const knownFailures = (history: History, run: StartedRun, container: Container, probe: Probe): Probed["failures"] => {
+  if (isPredictable(run.program, container, probe)) return failuresOf(run.program, probe)
+  if (history.now.pods.known(run.podUid)?.spec.hostNetwork === true) return undefined
+  const runs = history.part(Runs).ofPod(run.podUid)
+  const programs = runs.map(({ program }) => program)
+  return isPortClosed(programs, container, probe) ? [{ from_ms: 0 }] : undefined
+}
+
+/** The most failures that the previous instance can have left. The count starts again when it reaches its threshold. */
+const carriedBy = (
+  history: History,
+  { attempt, name, podUid }: StartedRun,
+  { failureThreshold = 3 }: Probe
+): number => {
+  const runs = history.part(Runs).started(podUid, name)
+  const previous = runs.findLast((run) => run.attempt < attempt)
+  return previous === undefined || previous.probeFailure !== undefined ? 0 : failureThreshold - 1
+}
+
+const probesOf = (
+  history: History,
+  run: StartedRun,
+  container: Container,
+  isLate: (probe: Probe) => boolean
+): Instance["probes"] => {
   const probed = (probe: Probe): Probed => ({
     probe,
-    failures: isPredictable(run.program, container, probe) ? failuresOf(run.program, probe) : undefined,
+    failures: knownFailures(history, run, container, probe),
+    carried: carriedBy(history, run, probe),
     wasLate: isLate(probe)
   })
   const { livenessProbe, readinessProbe, startupProbe } = container
@@ -43,7 +75,7 @@ const probesOf = (run: StartedRun, container: Container, isLate: (probe: Probe) 
   }
 }
 
-const mayHaveFailedHook = (history: History, run: StartedRun, container: Container): boolean => {
+export const mayHaveFailedHook = (history: History, run: StartedRun, container: Container): boolean => {
   const { machine, program, started } = run
   const { postStart } = container.lifecycle ?? {}
   const runtime = `container-runtime/${machine}`
@@ -83,7 +115,7 @@ export const instanceAt = (history: History, run: StartedRun, container: Contain
   ...instanceOf(
     history,
     run,
-    probesOf(run, container, (probe) => mayHaveBeenLate(history, run, probe))
+    probesOf(history, run, container, (probe) => mayHaveBeenLate(history, run, probe))
   ),
   age_ms: clock_ms - run.started.clock_ms + 2 * clockTolerance_ms,
   needsRestart: mayHaveFailedHook(history, run, container) || hasAnotherImage(history, run)
@@ -99,7 +131,7 @@ export const instanceInStatus = (history: History, run: StartedRun, container: C
     ...instanceOf(
       history,
       run,
-      probesOf(run, container, () => false)
+      probesOf(history, run, container, () => false)
     ),
     age_ms: (history.at_ms - run.started.at_ms) / rate + clockTolerance_ms,
     unreadyAt_ms: Math.max(0, unready_ms - run.started.at_ms) * rate
@@ -107,11 +139,14 @@ export const instanceInStatus = (history: History, run: StartedRun, container: C
 }
 
 /** For the work that is due. After any fault, the first probe may have failed for another reason than the program. */
-export const runningInstance = (history: History, run: StartedRun, container: Container, pod: Pod): Instance => ({
-  ...instanceOf(
-    history,
-    run,
-    probesOf(run, container, () => !history.part(NodeFaults).areOnly())
-  ),
-  isReady: isReadyIn(pod, run.id)
-})
+export const runningInstance = (
+  history: History,
+  run: StartedRun,
+  container: Container,
+  pod: Pod,
+  wasBlocked: boolean
+): Instance => {
+  // A kubelet probes a container only after the sync that has started it.
+  const isLate = (): boolean => wasBlocked || !history.part(NodeFaults).areOnly()
+  return { ...instanceOf(history, run, probesOf(history, run, container, isLate)), isReady: isReadyIn(pod, run.id) }
+}

@@ -4,24 +4,25 @@
  */
 import type { Line } from "#model/events.ts"
 import { type Instance, specification, type View, type Write } from "#model/kubelet/probes/decision.ts"
-import { gracePeriod_s } from "#model/kubelet/stops/grace-period.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import { committed, type History } from "#properties/framework/history.ts"
-import { request_ms, slow } from "#properties/framework/history/bounds.ts"
+import { request_ms } from "#properties/framework/history/bounds.ts"
 import { type Exemption, type Property, sharing, simulatorOnly, sometimes } from "#properties/framework/property.ts"
 import { allowed, prompt } from "#properties/framework/specification/checks.ts"
-import type { Decision, Postponement } from "#properties/framework/specification/component.ts"
+import type { Decision } from "#properties/framework/specification/component.ts"
 import type { NodeObserver } from "#properties/framework/specification/node-component.ts"
 import { kubeletComponent } from "#properties/kubelet/component.ts"
-import { processRestart, recentChange, runtimeDisturbed, syncInProgress } from "#properties/kubelet/exemptions.ts"
-import { isPlain, statusesOf, stops_ms } from "#properties/kubelet/facts.ts"
+import { processRestart, recentChange, runtimeDisturbed } from "#properties/kubelet/exemptions.ts"
+import { statusesOf } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { instanceAt, instanceInStatus, isReadyIn, runningInstance, sent_ms } from "#properties/kubelet/probe-views.ts"
 import { containerOf } from "#properties/kubelet/programs.ts"
 import { Runs, specOf, type StartedRun } from "#properties/kubelet/runs.ts"
+import { Waits } from "#properties/kubelet/waits.ts"
+import { postponementsOf, endOf_ms } from "#properties/kubelet/waits/wait.ts"
 
 type ProbeDecision = Decision<View, Write>
 
@@ -166,28 +167,22 @@ class ProbeObserver {
   readonly viewOf: NodeObserver<View, Write>["viewOf"] = (_, subject) => {
     const history = this.#history
     const pod = subject as Pod
-    const isProbed = containersOf(pod.spec).some(({ livenessProbe, readinessProbe }) => livenessProbe ?? readinessProbe)
+    const isProbed = containersOf(pod.spec).some(
+      ({ livenessProbe, readinessProbe, startupProbe }) => livenessProbe ?? readinessProbe ?? startupProbe
+    )
     const worker = history.part(Kubelets).worker(`kubelet/${pod.spec.nodeName}`, pod.metadata.uid)
     if (!isProbed || !isActive(pod) || worker?.state !== "syncing" || worker.evictions.length > 0)
       return { instances: [] }
     const runs = history.containers.ofUid(pod.metadata.uid).flatMap(({ id }) => this.#runs.executed(id) ?? [])
+    const blocked_ms = endOf_ms(history.part(Waits).ofWorker(pod))
     const instances = runs
       .filter(({ stops }) => stops.length === 0)
-      .map((run) => runningInstance(history, run, containerOf(pod, run.name)!, pod))
+      .map((run) => runningInstance(history, run, containerOf(pod, run.name)!, pod, blocked_ms > run.started.at_ms))
     return { instances }
   }
 
-  /** The sync of a pod with several containers, hooks or volumes may be busy with one of those. */
-  readonly waits: NonNullable<NodeObserver<View, Write>["waits"]> = (
-    subject,
-    { from_ms = 0 }
-  ): ReadonlyArray<Postponement> => {
-    const pod = subject as Pod
-    if (isPlain(pod) && pod.spec.containers.length === 1) return []
-    const atMost_ms = slow(1_000 * gracePeriod_s(pod)) + stops_ms
-    const since_ms = Math.max(from_ms - this.#history.epoch_ms, this.#runs.changed_ms(pod.metadata.uid))
-    return [{ exemption: { ...syncInProgress, atMost_ms }, until_ms: since_ms + atMost_ms }]
-  }
+  readonly waits: NonNullable<NodeObserver<View, Write>["waits"]> = (pod) =>
+    postponementsOf(this.#history.part(Waits).ofWorker(pod as Pod))
 }
 
 const prober = kubeletComponent<View, Write>(
@@ -250,7 +245,7 @@ const byRules = sharing<Property>({ trust }, [
   }),
   prompt(prober, {
     id: "kubelet.liveness-failure-kills",
-    says: "a container whose liveness probe keeps failing is stopped within the rounds that the thresholds need",
+    says: "a container whose startup or liveness probe keeps failing is stopped within the rounds of its thresholds",
     work: { kill: "container.stopping" }
   })
 ])

@@ -10,15 +10,28 @@ import { sync_ms } from "#properties/framework/history/bounds.ts"
 import { sleepOf } from "#model/objects/programs/sleep.ts"
 
 export type ProbeSpec = NonNullable<Container["readinessProbe"]>
+export type Hook = NonNullable<NonNullable<Container["lifecycle"]>["preStop"]>
 
 /** The path that the probe requests. Undefined for a TCP probe. */
 const pathOf = ({ exec, httpGet }: ProbeSpec): string | undefined => httpGet?.path ?? exec?.command?.[1]
+
+const listenedPorts = ({ kind, ports }: Program): ReadonlyArray<number> =>
+  ports ?? (kind === "server" || kind === "stubborn" ? [8080] : [])
+
+/** True if the probe connects to a port of its pod on which none of these programs listens. Port 0 stands for all. */
+export const isPortClosed = (programs: ReadonlyArray<Program>, { ports }: Container, probe: ProbeSpec): boolean => {
+  const { grpc, httpGet, tcpSocket } = probe
+  const given = (httpGet ?? tcpSocket ?? grpc)?.port
+  const port = typeof given === "string" ? ports?.find(({ name }) => name === given)?.containerPort : given
+  if (port === undefined || (httpGet ?? tcpSocket)?.host) return false
+  return programs.flatMap(listenedPorts).every((open) => open !== port && open !== 0)
+}
 
 /** True if the probe targets the container's own program, with a command or port that the program serves. */
 export const isPredictable = (program: Program, { ports = [] }: Container, probe: ProbeSpec): boolean => {
   if (program.needs !== undefined) return false
   const { exec, grpc, httpGet, tcpSocket } = probe
-  const listens = program.ports ?? (program.kind === "server" || program.kind === "stubborn" ? [8080] : [])
+  const listens = listenedPorts(program)
   if (exec !== undefined) return program.isGeneric === true || exec.command?.[0] === "get"
   if (((httpGet ?? tcpSocket)?.host ?? "") !== "") return false
   const port = httpGet?.port ?? tcpSocket?.port ?? grpc?.port
@@ -70,5 +83,14 @@ export const containerOf = (pod: Pod | undefined, name: string): Container | und
   pod && containerNamed(pod.spec, name)
 
 /** The duration in ms of a sleep hook or an exec hook that runs `sleep`; 0 for other hooks. */
-export const pauseOf = (hook: NonNullable<Container["lifecycle"]>["preStop"]): number =>
+export const pauseOf = (hook: Hook | undefined): number =>
   hook?.sleep === undefined ? sleepOf(hook?.exec?.command)?.sleep_ms ?? 0 : hook.sleep.seconds * 1000
+
+/** How long the hook takes if it begins by that age of the program. It is Infinity if the program hangs by then. */
+export const hookDuration_ms = (program: Program, hook: Hook, age_ms: number): number => {
+  const isRequest = hook.httpGet !== undefined || hook.exec?.command?.[0] === "get"
+  if (!isRequest) return pauseOf(hook)
+  // No program of the pod answers for another host, and the kubelet's request has no timeout.
+  if (hook.httpGet?.host || age_ms >= (program.hangAfter_ms ?? Infinity)) return Infinity
+  return program.answer_ms ?? 0
+}

@@ -6,12 +6,16 @@ import type { Line } from "#model/events.ts"
 import { shutdownPeriods, shutdownPoll_ms } from "#model/limits/kubelet.ts"
 import type { History } from "#properties/framework/history.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
-import { isRealKubelet, isRunning, machineOf, memoryLost, using, wasPaused } from "#properties/kubelet/facts.ts"
+import {
+  isRealKubelet, isRunning, machineOf, memoryLost, using, wasPaused, prompt_ms
+} from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets, type Worker } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { hadWaitingStaticPod } from "#properties/kubelet/waiting-static-pods.ts"
+import { waitingStaticPods } from "#properties/kubelet/waiting-static-pods.ts"
 import { always, satisfied, type Property, sometimes } from "#properties/framework/property.ts"
+import { Waits } from "#properties/kubelet/waits.ts"
+import { endOf_ms } from "#properties/kubelet/waits/wait.ts"
 
 /** The pods that are admitted, not static, and not part of a priority group that has been terminated yet. */
 const remaining = (history: History, kubelet: string): ReadonlyArray<string> => history.part(Kubelets).workers(kubelet)
@@ -33,12 +37,13 @@ const mayHaveGivenUp = (history: History, { actor, clock_ms }: Line): boolean =>
   return isRealKubelet(history) && shutdownPeriods.some(({ grace_s }) => clock_ms - began_ms >= grace_s * 1_000 - 1)
 }
 
-/** True if the pod's sync can have lasted since that time: a container did not run then, or has a postStart hook. */
-const mayHaveSynced = (history: History, uid: string, since_ms: number): boolean =>
-  podOrStatic(history, uid)?.spec.containers.some(({ lifecycle, name }) => {
-    const run = history.part(Runs).started(uid, name).at(-1)
-    return lifecycle?.postStart !== undefined || run === undefined || run.started.at_ms >= since_ms
-  }) === true
+/** True if the pod's worker was busy until a moment ago, with a wait or with the start of a container. */
+const wasJustBusy = (history: History, uid: string): boolean => {
+  const pod = podOrStatic(history, uid)
+  const waits = pod === undefined ? [] : history.part(Waits).ofWorker(pod)
+  const admitted_ms = history.part(Kubelets).worker(pod?.spec.nodeName ?? "", uid)?.admitted?.at_ms ?? 0
+  return Math.max(endOf_ms(waits), history.part(Runs).changed_ms(uid), admitted_ms) + prompt_ms >= history.at_ms
+}
 
 const lowestPriorityFirst = always({
   id: "kubelet.shutdown-priority-order", ...using(Kubelets, Manifests),
@@ -76,16 +81,17 @@ const waits = always({
 })
 
 const proceedsPromptly = always({
-  id: "kubelet.shutdown-prompt-and-complete", ...using(Kubelets, Manifests, Runs),
+  id: "kubelet.shutdown-prompt-and-complete", ...using(Waits),
   says: "graceful node shutdown terminates every pod and proceeds as soon as they have terminated",
   trust: { taken: "that it is shutting down: it must do so exactly when its machine does; which pods it works on: "
     + "no other pod gets a sandbox, and its reason for terminating one must be true; when a pod has finished: its "
     + "chart bounds the time from its stop" },
   each: ["shutdown.advanced", "shutdown.allowed"],
-  recalls: ["shutdown.began", "shutdown.advanced", "podWorker.finished"],
+  recalls: ["shutdown.began", "shutdown.advanced", "podWorker.started", "podWorker.finished"],
   check: (event, { actor, history, last, line }) => {
     const [skipped] = event.type === "shutdown.allowed" ? remaining(history, actor) : []
-    const hasUnfinished = history.part(Kubelets).workers(actor).some(isHeld) || hadWaitingStaticPod(history, actor)
+    const hasUnfinished = history.part(Kubelets).workers(actor).some(isHeld)
+      || waitingStaticPods(history, actor, last("shutdown.began")?.at_ms).length > 0
     if (hasUnfinished && mayHaveGivenUp(history, line)) return blockedWorker
     if (skipped !== undefined) return `allowed the shutdown but never terminated pod ${skipped}`
     const group = last("shutdown.advanced")
@@ -95,12 +101,17 @@ const proceedsPromptly = always({
     }
     // A real kubelet shows that it has reached a group only when it stops the first of its pods.
     const isDelayed = event.type === "shutdown.advanced" && isRealKubelet(history)
-      && event.pods.every((uid) => mayHaveSynced(history, uid, began.at_ms))
+      && event.pods.every((uid) => wasJustBusy(history, uid))
     if (isDelayed) return blockedWorker
     // It also waits for the pods that were terminating already, which no group lists.
     const ended = isRealKubelet(history) ? history.part(Kubelets).get(actor).ended : undefined
+    // A static pod that has returned with its uid may have finished in an earlier life.
+    const finished_ms = (uid: string): number => {
+      const finished = last("podWorker.finished", uid)
+      return finished && finished.seq > (last("podWorker.started", uid)?.seq ?? 0) ? finished.clock_ms : Infinity
+    }
     const waited_ms = line.clock_ms - Math.max(began.clock_ms, ended?.clock_ms ?? 0,
-      ...group?.event.pods.map((uid) => last("podWorker.finished", uid)?.clock_ms ?? Infinity) ?? [])
+      ...group?.event.pods.map(finished_ms) ?? [])
     const allowed_ms = shutdownPoll_ms + request_ms
     return waited_ms <= allowed_ms
       || `continued its shutdown ${waited_ms} ms after the last pod terminated; expected at most ${allowed_ms} ms`

@@ -1,27 +1,14 @@
 /** The sandboxes and the containers that a runtime starts follow the kubelet's rules, and none starts late. */
 import type { Line } from "#model/events.ts"
-import { statusesIn } from "#model/kubelet/runs.ts"
 import { specification, type View, type Write } from "#model/kubelet/starts/decision.ts"
 import { crashLoopBackOff_ms, runtimeRequestTimeout_ms } from "#model/limits/kubelet.ts"
-import type { Pod } from "#model/objects/pod.ts"
-import { containersOf } from "#model/objects/pod/roles.ts"
+import type { Container, Pod } from "#model/objects/pod.ts"
+import { sidecarsOf } from "#model/objects/pod/roles.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { ByActor } from "#properties/framework/by-actor.ts"
 import type { History } from "#properties/framework/history.ts"
 import { kubeletComponent, runtimeViewOf, uidsOn } from "#properties/kubelet/component.ts"
-import {
-  isPlainExceptInits,
-  isProbed,
-  kubeletOf,
-  machineOf,
-  nextSync_ms,
-  podUidOf,
-  prompt_ms,
-  wasPaused
-} from "#properties/kubelet/facts.ts"
-import { blocked_ms } from "#properties/kubelet/long-syncs.ts"
-import { PullTimes } from "#properties/kubelet/pull-times.ts"
-import { Images, pullRace_ms } from "#properties/kubelet/images.ts"
+import { kubeletOf, machineOf, nextSync_ms, podUidOf, prompt_ms, wasPaused } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
@@ -29,8 +16,12 @@ import { hasRefusedContainer } from "#properties/framework/obstacles/refusals.ts
 import { Runs } from "#properties/kubelet/runs.ts"
 import { type Exemption, type Property, sharing } from "#properties/framework/property.ts"
 import { allowed, prompt } from "#properties/framework/specification/checks.ts"
-import type { Decision } from "#properties/framework/specification/component.ts"
+import type { Decision, Postponement } from "#properties/framework/specification/component.ts"
 import type { NodeObserver } from "#properties/framework/specification/node-component.ts"
+import { referencesOf } from "#model/objects/pod/references.ts"
+import { Waits } from "#properties/kubelet/waits.ts"
+import { endOf_ms, postponementsOf } from "#properties/kubelet/waits/wait.ts"
+import { Pulls } from "#properties/kubelet/waits/pulls.ts"
 
 /** True if the runtime may have taken long for a call that it completes now. */
 const mayBeSlow = (history: History, { actor, at_ms }: Line): boolean => {
@@ -54,8 +45,8 @@ const observedEnd = (
   if (report === undefined || wasPaused(history, created.actor, report.at_ms)) return undefined
   const mayBeEarlier =
     report.by !== "initial" || (created.event.type === "sandbox.created" && mayBeSlow(history, created))
-  const sync_ms = blocked_ms(history, history.now.pods.known(uid)!, report.at_ms)
-  const call_ms = mayBeEarlier ? Math.max(runtimeRequestTimeout_ms, sync_ms) : 0
+  const blocked_ms = endOf_ms(history.part(Waits).beforeTermination(history.now.pods.known(uid)!)) - report.at_ms
+  const call_ms = mayBeEarlier ? Math.max(runtimeRequestTimeout_ms, blocked_ms + prompt_ms) : 0
   return created.at_ms > report.at_ms + call_ms ? end : undefined
 }
 
@@ -68,18 +59,16 @@ class StartObserver {
   readonly #history: History
   readonly #kubelets: Kubelets
   readonly #runs: Runs
-  readonly #images = new Images()
+  readonly #waits: Waits
   /** By kubelet and uid: the rejections and the terminations. Unlike those in the history, they outlast the worker. */
   readonly #endings = new ByActor<ReadonlyArray<Line>>()
   /** The uids of the pods that have had a failed pull, and so may wait for its back-off. */
   readonly #backedOff = new Set<string>()
-  /** By machine: the last event of a pull, until no other pull can follow it in the same queue. */
-  readonly #lastPulls = new Map<string, Line>()
 
   constructor(history: History) {
     this.#history = history
     this.#kubelets = history.part(Kubelets)
-    history.part(PullTimes)
+    this.#waits = history.part(Waits)
     this.#runs = history.part(Runs)
     history.part(Manifests)
     history.part(NodeFaults)
@@ -137,11 +126,7 @@ class StartObserver {
 
   readonly subjectsAt = (line: Line): ReadonlyArray<string> => {
     const { actor, entity, event } = line
-    if (event.type.startsWith("image.")) {
-      this.#images.onEvent(line)
-      if (event.type !== "image.removed") this.#lastPulls.set(machineOf(actor), line)
-      return event.type === "image.removed" ? uidsOn(this.#history, machineOf(actor)) : []
-    }
+    if (event.type === "image.removed") return uidsOn(this.#history, machineOf(actor))
     if (event.type === "containerStatus.pullFailed") this.#backedOff.add(podUidOf(entity))
     // The manifest of a static pod is back.
     if (event.type === "podWorker.started" && event.isStatic === true) this.#endings.take(actor, entity)
@@ -151,37 +136,31 @@ class StartObserver {
     return ["podUid" in event ? event.podUid : podUidOf(entity)]
   }
 
-  /** The pods that may have waited for a queue of pulls that has ended. */
-  readonly lapsed = (): ReadonlyArray<readonly [string, Line]> => {
-    const { at_ms, now } = this.#history
-    const ended = [...this.#lastPulls].filter(([, line]) => at_ms - line.at_ms > pullRace_ms)
-    return ended.flatMap(([machine, line]) => {
-      this.#lastPulls.delete(machine)
-      return now.pods
-        .by("node", machine)
-        .filter(({ metadata, spec }) => this.#runs.ofPod(metadata.uid).length < containersOf(spec).length)
-        .map(({ metadata }) => [metadata.uid, line] as const)
-    })
+  /** The containers after a sidecar wait for its startup probe, and for its restart if it has failed. */
+  #mayBeUnstarted({ metadata }: Pod, { name, startupProbe }: Container): boolean {
+    const run = this.#runs.ofPod(metadata.uid, name).at(-1)
+    if (run === undefined) return false
+    return startupProbe !== undefined || run.started === undefined || run.stops.length + run.exits.length > 0
   }
 
-  /**
-   * Stopping a container for a probe blocks the rest of its pod, so a probed pod counts only with a single container.
-   */
+  /** True if a container may lack something, which other properties check. */
   #mayWait(pod: Pod): boolean {
-    const all = containersOf(pod.spec)
     return (
-      !isPlainExceptInits(pod) ||
+      referencesOf(pod.spec).length > 0 ||
+      endOf_ms(this.#waits.ofVolumes(pod)) === Infinity ||
       hasRefusedContainer(pod.spec) ||
-      (all.length > 1 && all.some(isProbed) && this.#runs.ofPod(pod.metadata.uid).length > 0) ||
+      sidecarsOf(pod.spec).some((sidecar) => this.#mayBeUnstarted(pod, sidecar)) ||
       this.#backedOff.has(pod.metadata.uid) ||
-      // A sync that has failed for a missing image is repeated only after its back-off.
-      statusesIn(pod.status).some(({ state }) => state.waiting?.reason === "ErrImageNeverPull") ||
-      !this.#images.areReadyFor(pod, this.#history.at_ms)
+      this.#history.part(Pulls).mayLackImage(pod)
     )
   }
 
-  readonly waits: NonNullable<NodeObserver<View, Write>["waits"]> = ({ metadata }, work) => {
-    if (work.name !== "restart") return []
+  readonly waits: NonNullable<NodeObserver<View, Write>["waits"]> = (pod, work) => [
+    ...postponementsOf(this.#waits.ofWorker(pod as Pod)),
+    ...(work.name === "restart" ? this.#backOffs(pod as Pod) : [])
+  ]
+
+  #backOffs({ metadata }: Pod): ReadonlyArray<Postponement> {
     const latest = new Map(this.#runs.ofPod(metadata.uid).map((run) => [run.name, run]))
     return [...latest.values()].flatMap(({ attempt, exits: [exit] }) => {
       if (exit === undefined || attempt === 0) return []
@@ -228,7 +207,8 @@ const starter = kubeletComponent<View, Write>(
       "podWorker.terminating",
       "shortage.evicted",
       "containerStatus.pullFailed",
-      ...Images.hears
+      "volume.mounted",
+      "image.removed"
     ],
     outputs: ["sandbox.created", "container.started"],
     needs: [...Runs.needs, ...Kubelets.needs, ...Manifests.needs, ...NodeFaults.needs, "informers"]

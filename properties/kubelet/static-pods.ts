@@ -5,13 +5,12 @@
  */
 import type { Line } from "#model/events.ts"
 import { manifestsCheck_ms } from "#model/limits/kubelet.ts"
-import type { Pod } from "#model/objects/pod.ts"
 import { isMirror, staticNamespace } from "#model/objects/pod/static.ts"
 import type { History } from "#properties/framework/history.ts"
 import { slow, sync_ms } from "#properties/framework/history/bounds.ts"
 import { rejectedOrPreempted } from "#properties/kubelet/exemptions.ts"
 import { isNodeReady, isProbed, machineOf, podKey, using } from "#properties/kubelet/facts.ts"
-import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
+import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
@@ -19,6 +18,9 @@ import { refOfKey } from "#properties/framework/object-ref.ts"
 import {
   about, always, eventually, type MonitorResult, needing, type Property, satisfied, sometimes
 } from "#properties/framework/property.ts"
+import { Waits } from "#properties/kubelet/waits.ts"
+import { endOf_ms } from "#properties/kubelet/waits/wait.ts"
+import { isMirrorRefused, mirrorRefused } from "#properties/kubelet/refused-mirrors.ts"
 
 /** A static pod of higher priority may preempt another. Source: Preemptable in pkg/kubelet/types, v1.36. */
 const wasPreempted = (history: History, node: string, uid: string): boolean =>
@@ -48,9 +50,11 @@ const runsItsManifests = needing(["pods", "nodes", ...Kubelets.needs, ...Manifes
   (history, _, exempted) => {
     const { containers, now } = history
     const [kubelets, manifests] = [history.part(Kubelets), history.part(Manifests)]
+    history.part(Waits)
     return { holds: () => {
       let count = 0
-      for (const [name, { pod: { metadata: { uid }, spec: { nodeName: node = "" } } }] of manifests.current) {
+      for (const [name, { pod }] of manifests.current) {
+        const { metadata: { uid }, spec: { nodeName: node = "" } } = pod
         if (!isNodeReady(history, node)) continue
         const { rejected, terminations = [] } = kubelets.worker(node, uid) ?? {}
         if (rejected !== undefined || terminations.some(({ event }) => event.reason === "finished")) {
@@ -65,6 +69,10 @@ const runsItsManifests = needing(["pods", "nodes", ...Kubelets.needs, ...Manifes
         if (containers.ofPod(key).length === 0) return about([refOfKey("Pod", key)],
           `${node} does not run static pod ${name} despite its manifest`)
         const phase = now.pods.named(key)?.status.phase ?? "missing"
+        if (phase === "missing" && isMirrorRefused(history, pod)) {
+          exempted?.(mirrorRefused)
+          continue
+        }
         if (phase !== "Running") return about([refOfKey("Pod", key)],
           `pod ${name} runs on ${node} but its mirror pod is ${phase}; expected Running`)
         count++
@@ -95,30 +103,22 @@ const healthySince_ms = (history: History, machine: string): number => Math.max(
   ...history.part(NodeFaults).of(machine).map(({ fault, to_ms }) =>
     networkFault.test(fault.type) ? 0 : fault.type === "runtime.slow" ? to_ms + fault.latency_ms : to_ms))
 
-/**
- * A pod with a node selector may need the Node to be read again. A pod also waits for a predecessor with the same name,
- * which only the runtime may know until the kubelet has listed its API pods, and for evicted or preempted pods to
- * terminate, even if those were preempted for another pod (evictPodsToFreeRequests waits too).
- */
+/** A pod with a node selector may need the Node to be read again. */
 const startsWithoutApi = (history: History) => {
-  const [kubelets, manifests, runs] = [history.part(Kubelets), history.part(Manifests), history.part(Runs)]
-  history.part(NodeFaults)
+  const [kubelets, manifests, waits] = [history.part(Kubelets), history.part(Manifests), history.part(Waits)]
   /** A kubelet admits one pod at a time, so all wait while it reads the Node for one of them. */
   const mayReadNode = (node: string): boolean =>
     [...history.now.pods.by("node", node), ...Array.from(manifests.current.values(), ({ pod }) => pod)]
       .some((pod) => pod.spec.nodeName === node && (pod.spec.nodeSelector ?? pod.spec.affinity) !== undefined
         && !isMirror(pod) && kubelets.worker(node, pod.metadata.uid) === undefined)
-  const mustWait = ({ metadata: { name, uid }, spec: { nodeName = "" } }: Pod): boolean =>
-    manifests.versions(name).some((other) => other !== uid && runs.sandboxes(other).some(({ isReady }) => isReady))
-    || kubelets.workers(nodeName).some((worker) => isHeld(worker) && worker.evictions.length > 0)
-    || mayReadNode(nodeName)
   /** By uid: the last time at which the kubelet had nothing to do for the pod. */
   const idle_ms = new Map<string, number>()
   const firstOverdue = (): MonitorResult => {
     const { at_ms } = history
     for (const [name, { pod, since }] of manifests.current) {
       const { metadata: { uid }, spec: { nodeName = "", nodeSelector } } = pod
-      if (nodeSelector !== undefined || kubelets.worker(nodeName, uid) || mustWait(pod)) idle_ms.set(uid, at_ms)
+      if (nodeSelector !== undefined || kubelets.worker(nodeName, uid) || mayReadNode(nodeName)) idle_ms.set(uid, at_ms)
+      else idle_ms.set(uid, Math.max(idle_ms.get(uid) ?? 0, Math.min(at_ms, endOf_ms(waits.ofStaticPod(pod)))))
       const since_ms = Math.max(since.at_ms, idle_ms.get(uid) ?? 0, healthySince_ms(history, nodeName))
       if (at_ms - since_ms > startDeadline_ms) {
         return about([pod],

@@ -3,26 +3,24 @@ import type { Line } from "#model/events.ts"
 import { specification } from "#model/kubelet/status/decision.ts"
 import type { View, Write } from "#model/kubelet/status/view.ts"
 import { equal } from "#model/objects/equality.ts"
-import { gracePeriod_s } from "#model/kubelet/stops/grace-period.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
 import { mirrorKey } from "#model/objects/pod/static.ts"
 import { committed, type History } from "#properties/framework/history.ts"
-import { slow } from "#properties/framework/history/bounds.ts"
 import { writerOf } from "#properties/framework/history/clients.ts"
 import { kubeletComponent, runtimeViewOf } from "#properties/kubelet/component.ts"
-import { explained_ms, isPlain, isPlainExceptInits, isProbed, stops_ms } from "#properties/kubelet/facts.ts"
+import { explained_ms, isPlain } from "#properties/kubelet/facts.ts"
 import { syncInProgress } from "#properties/kubelet/exemptions.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
-import { Manifests } from "#properties/kubelet/manifests.ts"
 import { hasRefusedContainer } from "#properties/framework/obstacles/refusals.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { allowed, prompt, settled } from "#properties/framework/specification/checks.ts"
 import type { Decision, Postponement } from "#properties/framework/specification/component.ts"
 import type { NodeObserver } from "#properties/framework/specification/node-component.ts"
-import { PullTimes } from "#properties/kubelet/pull-times.ts"
 import { hasBeenOutdated } from "#properties/kubelet/outdated-mirrors.ts"
+import { Waits } from "#properties/kubelet/waits.ts"
+import { endOf_ms, postponementsOf } from "#properties/kubelet/waits/wait.ts"
 
 const viewOf = (history: History, pod: Pod, versions: ReadonlyArray<Pod>): View => {
   // The containers of a static pod have its own uid, not that of its mirror pod.
@@ -67,18 +65,13 @@ const decisionAt = (history: History, line: Line): Decision<View, Write> | undef
 
 const observer = (history: History): NodeObserver<View, Write> => {
   const runs = history.part(Runs)
-  history.part(Manifests)
-  const pulls = history.part(PullTimes)
+  const waits = history.part(Waits)
   const waitsOf = (pod: Pod, work: string): ReadonlyArray<Postponement> => {
-    const pull = { exemption: syncInProgress, until_ms: pulls.ended_ms(pod.spec.nodeName!) }
+    const ofWorker = waits.ofWorker(pod)
+    if (work !== "explanation") return postponementsOf(ofWorker)
     const { uid } = pod.metadata
-    const changed_ms = Math.max(runs.changed_ms(uid), pull.until_ms, history.now.pods.versions(uid).at(-1)!.at_ms)
-    if (work === "explanation") {
-      return [{ exemption: syncInProgress, until_ms: changed_ms + explained_ms }]
-    }
-    if (isPlainExceptInits(pod) && !containersOf(pod.spec).some(isProbed)) return [pull]
-    const atMost_ms = slow(1_000 * gracePeriod_s(pod)) + stops_ms
-    return [pull, { exemption: { ...syncInProgress, atMost_ms }, until_ms: changed_ms + atMost_ms }]
+    const changed_ms = Math.max(runs.changed_ms(uid), endOf_ms(ofWorker), history.now.pods.versions(uid).at(-1)!.at_ms)
+    return [{ exemption: syncInProgress, until_ms: changed_ms + explained_ms }]
   }
   return {
     decisionAt: (line) => decisionAt(history, line),

@@ -10,7 +10,7 @@ import { runtimeViewOf } from "#properties/kubelet/component.ts"
 import { clockTolerance_ms, machineOf } from "#properties/kubelet/facts.ts"
 import { Kubelets, resourceOf, type Termination, type Worker } from "#properties/kubelet/kubelets.ts"
 import { levelOf, NodeFaults } from "#properties/kubelet/node-faults.ts"
-import { failsItsHook } from "#properties/kubelet/programs.ts"
+import { failsItsHook, pauseOf } from "#properties/kubelet/programs.ts"
 import { Runs, specOf } from "#properties/kubelet/runs.ts"
 
 type Stop = LineOf<"container.stopping">
@@ -110,6 +110,9 @@ export class StopViews {
     // A container that a slow runtime started after the kubelet had listed the containers is stopped later.
     const listed = runs.filter(({ id }) => (this.#runs.get(id)!.started?.clock_ms ?? 0) < termination.clock_ms)
     const elapsed_ms = clock_ms - termination.clock_ms + clockTolerance_ms
+    // A fault can make a command fail early.
+    const hook = specOf(this.#history, this.#runs.get(stop.entity))?.lifecycle?.preStop
+    const hook_ms = hook?.exec !== undefined && this.#history.faultFree.isSinceStart ? pauseOf(hook) : undefined
     const isLatest = termination === this.#kubelets.terminations(actor, event.podUid).at(-1)
     return pods
       .filter(({ metadata }) => reason !== "deleted" || metadata.deletionTimestamp !== undefined)
@@ -120,7 +123,7 @@ export class StopViews {
         pod,
         isOrphan,
         runs: listed,
-        termination: { override_s, elapsed_ms }
+        termination: { override_s, elapsed_ms, hook_ms }
       }))
   }
 }

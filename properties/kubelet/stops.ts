@@ -2,24 +2,20 @@
 import type { Line } from "#model/events.ts"
 import { specification, type View, type Write } from "#model/kubelet/stops/decision.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { containerNamed, containersOf, sidecarsOf } from "#model/objects/pod/roles.ts"
+import { containerNamed, sidecarsOf } from "#model/objects/pod/roles.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { committed, type History } from "#properties/framework/history.ts"
-import { type Exemption, type Property, sharing, withTraits } from "#properties/framework/property.ts"
+import { type Property, sharing, withTraits } from "#properties/framework/property.ts"
 import { allowed, prompt } from "#properties/framework/specification/checks.ts"
-import type { Decision, Postponement } from "#properties/framework/specification/component.ts"
+import type { Decision } from "#properties/framework/specification/component.ts"
 import type { NodeObserver } from "#properties/framework/specification/node-component.ts"
 import { kubeletComponent, runtimeViewOf } from "#properties/kubelet/component.ts"
-import { syncInProgress } from "#properties/kubelet/exemptions.ts"
-import { isPlainExceptInits, isProbed } from "#properties/kubelet/facts.ts"
-import { blocked_ms } from "#properties/kubelet/long-syncs.ts"
-import { PullTimes } from "#properties/kubelet/pull-times.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { StopViews } from "#properties/kubelet/stop-views.ts"
-import { gracePeriod_s } from "#model/kubelet/stops/grace-period.ts"
-import { slow } from "#properties/framework/history/bounds.ts"
+import { type Wait, postponementsOf } from "#properties/kubelet/waits/wait.ts"
+import { Waits } from "#properties/kubelet/waits.ts"
 
 const viewOf = (history: History, pod: Pod): View => {
   const { uid } = pod.metadata
@@ -36,7 +32,7 @@ const viewOf = (history: History, pod: Pod): View => {
     termination: isTerminating ? { elapsed_ms: 0 } : undefined,
     runs: runtimeViewOf(history, uid).runs,
     stopping: stopped.map(({ id }) => id),
-    isWaiting: !isPlainExceptInits(pod) || containersOf(pod.spec).some(isProbed)
+    isWaiting: history.part(Waits).ofVolumes(pod).length > 0
   }
 }
 
@@ -54,49 +50,14 @@ const endOf = (history: History, line: Line): Decision<View, Write> | undefined 
   }
 }
 
-const terminationOf = (history: History, { metadata, spec }: Pod): Line | undefined =>
-  history.part(Kubelets).worker(`kubelet/${spec.nodeName}`, metadata.uid)?.terminations.at(-1)
-
-const hookInProgress: Exemption = {
-  name: "hook-in-progress",
-  reason: "A kubelet waits for a preStop hook even if its container exits meanwhile (runSleepHandler)."
-}
-
-/** The preStop hooks of the containers that have exited during the termination, before they got SIGTERM. */
-const hookWaits = (history: History, pod: Pod): ReadonlyArray<Postponement> => {
-  const { uid } = pod.metadata
-  const termination = terminationOf(history, pod)
-  if (termination === undefined) return []
-  return history
-    .part(Runs)
-    .ofPod(uid)
-    .flatMap(({ exits, name, stops: requested }) => {
-      const hook = containerNamed(pod.spec, name)?.lifecycle?.preStop
-      const isAfter = ({ at_ms }: Line): boolean => at_ms >= termination.at_ms
-      if (hook === undefined || !exits.some(isAfter) || requested.some(isAfter)) return []
-      const hook_s = Math.min(gracePeriod_s(pod), hook.sleep?.seconds ?? Infinity)
-      return { exemption: hookInProgress, until_ms: termination.at_ms + slow(hook_s * 1_000) }
-    })
-}
-
-const failedStop: Exemption = {
-  name: "stop-in-progress",
-  reason: "After a failed stop call, a pod's sidecars wait for its whole grace period (killContainer)."
-}
-
-/** The next attempt to stop the other containers waits for the sidecars too. */
-const failedStopWaits = (history: History, pod: Pod): ReadonlyArray<Postponement> => {
-  const termination = terminationOf(history, pod)
-  if (termination === undefined || sidecarsOf(pod.spec).length === 0) return []
-  return history.processes
-    .periods(`container-runtime/${pod.spec.nodeName}`, "over")
-    .filter(({ to_ms }) => to_ms >= termination.at_ms)
-    .map(({ from_ms }) => ({ exemption: failedStop, until_ms: from_ms + slow(gracePeriod_s(pod) * 1_000) }))
+/** The containers are stopped concurrently, so a regular container without a hook waits for no other stop or hook. */
+const waitsOf = (waits: Waits, pod: Pod, work: string): ReadonlyArray<Wait> => {
+  const applies = ({ kind }: Wait): boolean => kind === "failedStop" || (kind === "preStop" && work !== "stop")
+  return [...waits.beforeTermination(pod), ...waits.ofTermination(pod).filter(applies)]
 }
 
 const observer = (history: History): NodeObserver<View, Write> => {
   const runs = history.part(Runs)
-  history.part(PullTimes)
   const views = new StopViews(history)
   return {
     decisionAt: (line) => {
@@ -114,13 +75,7 @@ const observer = (history: History): NodeObserver<View, Write> => {
       return ["podUid" in event ? event.podUid : entity]
     },
     viewOf: (_, pod) => viewOf(history, pod as Pod),
-    waits: (pod) => {
-      const { uid } = pod.metadata
-      const since_ms = history.now.pods.versions(uid).find(({ object }) => object?.metadata.deletionTimestamp)?.at_ms
-      const ofStops = [...hookWaits(history, pod as Pod), ...failedStopWaits(history, pod as Pod)]
-      if (since_ms === undefined) return ofStops
-      return [...ofStops, { exemption: syncInProgress, until_ms: since_ms + blocked_ms(history, pod as Pod, since_ms) }]
-    }
+    waits: (pod, { name }) => postponementsOf(waitsOf(history.part(Waits), pod as Pod, name))
   }
 }
 
@@ -184,7 +139,7 @@ export const stops: ReadonlyArray<Property> = sharing<Property>({ trust }, [
   prompt(stopper, {
     id: "kubelet.pod-handled-promptly",
     says: "a terminating pod gets SIGTERM within seconds, and a stopped pod gets its terminal phase or is removed",
-    work: { stop: "container.stopping", end: "pod.ended", removal: "pod.deleted" }
+    work: { stop: "container.stopping", hooked: "container.stopping", end: "pod.ended", removal: "pod.deleted" }
   }),
   prompt(stopper, {
     id: "kubelet.sidecar-stopped-promptly",

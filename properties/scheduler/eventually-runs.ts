@@ -6,6 +6,7 @@ import { type Eventually, type LeadsTo, needing } from "#properties/framework/pr
 import { scheduler } from "#properties/scheduler/component.ts"
 import { prompt, settled } from "#properties/framework/specification/checks.ts"
 import { guarantee, guaranteeAfterFaults } from "#properties/framework/specification/guarantee.ts"
+import { Waits, whileBlocked } from "#properties/kubelet/waits.ts"
 
 export const podIsScheduled: LeadsTo = guarantee({
   id: "scheduler.feasible-pod-scheduled",
@@ -32,7 +33,7 @@ export const nothingIsDue: Eventually = settled(scheduler, {
   invariants: [68]
 })
 
-/** A mount whose source was missing waits up to two minutes for its back-off, and images are pulled one at a time. */
+/** A mount whose source was missing waits up to two minutes for its back-off. */
 const start_ms = 180_000 // ASSUMED
 
 /** A kubelet that rejects the pod marks it Failed. */
@@ -42,6 +43,8 @@ export const boundPodRuns: LeadsTo = needing(["pods", "nodes"], { inCore: true, 
   optional: ["configmaps", "secrets"],
   while: (pod) => nodeOf(pod) !== "" && pod.status.phase === "Pending" && pod.metadata.deletionTimestamp === undefined,
   step: "start",
+  uses: [Waits],
+  unless: [whileBlocked],
   by: (pod) => `kubelet/${nodeOf(pod)}`,
   within_ms: start_ms,
   detail: (pod) => `it is still Pending on the ready node ${nodeOf(pod)}`

@@ -30,6 +30,7 @@ import {
   unfencedAttachment, unmanagedNode, volumeAt, zonesOf
 } from "#properties/storage/attachments.ts"
 import { isAllowedFor } from "#properties/storage/allowed-topologies.ts"
+import { Waits, whileBlocked } from "#properties/kubelet/waits.ts"
 
 /** A new leader restarts the timeout, and the storage system may fail to respond several times in a row. */
 const detach_ms = slow(unmountTimeout_ms) + 4 * storageTimeout_ms
@@ -142,12 +143,14 @@ class Claimers {
 
 const exemptionOf = (history: History, pod: Pod): Pick<Obligation, "exempt"> => {
   const node = history.now.nodes.named(nodeOf(pod))
-  return isUnmanaged(history, node) ? { exempt: [{ exemption: unmanagedNode, until_ms: Infinity }] } : {}
+  if (isUnmanaged(history, node)) return { exempt: [{ exemption: unmanagedNode, until_ms: Infinity }] }
+  return { exempt: [{ exemption: whileBlocked, until_ms: history.part(Waits).unblocked_ms(pod) }] }
 }
 
 const claimersRun = leadsTo("storage.pod-with-claims-runs",
   "a pod whose claims are usable and needed by no other pod eventually leaves the Pending phase",
   [], (history) => {
+    history.part(Waits)
     const claimers = new Claimers(history)
     const since = new Since()
     return {

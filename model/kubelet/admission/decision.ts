@@ -144,8 +144,8 @@ const chart = decisionChart<View, Write>({
     node: `The kubelet's Node in its informer cache. Before it rejects a pod for NodeAffinity, it reads the Node from
       the API server. Absent if it has none, and then it uses the Node that it would register.`,
     allocatable: "The node's allocatable resources. Absent if only the kubelet's own configuration has them.",
-    others:
-      "The other pods that it has admitted or found running, until they have stopped or are removed from the API.",
+    others: `The other pods that it has admitted or found running, until they have stopped or are removed from the API.
+      A pod that it has preempted for this one counts only for one and a half grace periods, or for killWait_min_s.`,
     pressures: "The node's true conditions among MemoryPressure, DiskPressure and PIDPressure, in that order.",
     isShuttingDown: "True once a graceful shutdown of the node has begun.",
     isFreeingCapacity: "True while it terminates a pod, for which a critical pod may be waiting."

@@ -5,7 +5,7 @@
  * Time:   the eviction manager makes a pass every evictionPeriod_ms. After an eviction for pressure it waits for that
  *         pod, for at most evictionCleanup_ms_max.
  * Errors: none. The pod's worker carries the eviction out.
- * Source: synchronize and emptyDirLimitEviction in pkg/kubelet/eviction/eviction_manager.go; rankMemoryPressure,
+ * Source: synchronize and localStorageEviction in pkg/kubelet/eviction/eviction_manager.go; rankMemoryPressure,
  *         rankPIDPressure and rankDiskPressureFunc in helpers.go, v1.36.
  */
 import { decisionChart } from "#model/decision-chart.ts"
@@ -26,6 +26,7 @@ export interface View {
   readonly pod: Candidate
   readonly others: ReadonlyArray<Candidate>
   readonly volumeOverLimit?: string | undefined
+  readonly exceedsStorageLimit?: boolean
   readonly hasEvictedForLimit: boolean
   readonly isAwaitingCleanup: boolean
 }
@@ -71,40 +72,43 @@ const followsCleanup: Condition<View, Write> = {
 }
 
 const exceedsLimit: Condition<View, Write> = {
-  requires: "event.volume is volumeOverLimit",
-  holds: ({ volumeOverLimit }, { volume }) => volume !== undefined && volume === volumeOverLimit
+  requires: "event.volume is volumeOverLimit, or the event names no volume and exceedsStorageLimit is true",
+  holds: ({ exceedsStorageLimit = false, volumeOverLimit }, { volume }) =>
+    volume ? volume === volumeOverLimit : exceedsStorageLimit
 }
 
-const due = ({ pod, volumeOverLimit }: View): ReadonlyArray<Work<Write>> => {
-  if (volumeOverLimit === undefined || pod.isCritical) return []
-  const timer_ms = evictionPeriod_ms + evictionCleanup_ms_max
-  return [
-    { name: "limit", write: "pod.evicted", timer_ms, detail: `its volume ${volumeOverLimit} exceeds its sizeLimit` }
-  ]
+const due = ({ exceedsStorageLimit = false, pod, volumeOverLimit }: View): ReadonlyArray<Work<Write>> => {
+  if ((volumeOverLimit === undefined && !exceedsStorageLimit) || pod.isCritical) return []
+  const detail =
+    volumeOverLimit === undefined
+      ? "it exceeds its ephemeral-storage limit"
+      : `its volume ${volumeOverLimit} exceeds its sizeLimit`
+  return [{ name: "limit", write: "pod.evicted", timer_ms: evictionPeriod_ms + evictionCleanup_ms_max, detail }]
 }
 
 const chart = decisionChart<View, Write>({
   view: {
-    resource: "The resource that is short. Absent while the pass checks the limits of volumes, which it does first.",
+    resource: "The resource that is short. Absent while the pass checks the limits of storage, which it does first.",
     pod: `The pod: its priority, whether it is static or critical, and whether the kubelet has statistics of it. For
       memory and disk space, usage is the bytes by which it exceeds its request. For PIDs, usage is its number of
       processes, and exceedsRequest is false.`,
     others: "The same for the other pods that the kubelet has admitted and does not terminate.",
     volumeOverLimit: "The name of an emptyDir volume of the running pod that exceeds its sizeLimit.",
-    hasEvictedForLimit: "True if this pass has evicted a pod for the limit of a volume.",
+    exceedsStorageLimit: "True if the pod or one of its containers uses more than its ephemeral-storage limit.",
+    hasEvictedForLimit: "True if this pass has evicted a pod for either kind of limit.",
     isAwaitingCleanup: `True if a pod was evicted for pressure less than evictionCleanup_ms_max ago, and it is not
       cleaned up yet.`
   },
   writes: { "pod.evicted": "Has the pod's worker terminate it. event.volume names the volume that is over its limit." },
   work: {
-    limit: `A pod that is not critical has a volumeOverLimit. It is due after the next pass, which may first wait for an
-      earlier eviction.`
+    limit: `A pod that is not critical has a volumeOverLimit, or exceedsStorageLimit is true. It is due after the
+      next pass, which may first wait for an earlier eviction.`
   },
   terms: { rival: "One of the others that is not critical. A pod without statistics has no rivals." },
   states: {
     limits: {
       when: { requires: "resource is absent", holds: ({ resource }) => resource === undefined },
-      description: "The kubelet evicts each pod that exceeds the limit of a volume, with or without pressure.",
+      description: "The kubelet evicts each pod that exceeds a limit of local storage, with or without pressure.",
       allows: { "pod.evicted": { evictsForLimit: { isNotCritical, exceedsLimit } } }
     },
     pressure: {

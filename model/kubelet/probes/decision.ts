@@ -18,6 +18,7 @@ import {
   rounds_ms
 } from "#model/kubelet/probes/results.ts"
 import type { Specification, Work } from "#model/specification.ts"
+import { relistWait_ms } from "#model/limits/kubelet.ts"
 
 export type ProbeKind = "startup" | "liveness" | "readiness"
 
@@ -26,6 +27,7 @@ export interface Probed {
   /** Absent if they are not known. */
   readonly failures?: Failures | undefined
   readonly wasLate: boolean
+  readonly carried?: number | undefined
 }
 
 export interface Instance {
@@ -60,8 +62,8 @@ const passesAt_ms = (probed: Probed | undefined, from_ms: number): number =>
 
 const canHaveFailed = (probed: Probed | undefined, from_ms: number, to_ms: number): boolean => {
   if (probed === undefined) return false
-  const { failures, probe, wasLate } = probed
-  return failures === undefined || canReachThreshold(probe, failures, { from_ms, to_ms, wasLate })
+  const { carried, failures, probe, wasLate } = probed
+  return failures === undefined || canReachThreshold(probe, failures, { from_ms, to_ms, wasLate, carried })
 }
 
 const canBeDead = ({ age_ms, probes: { liveness, startup } }: Instance): boolean =>
@@ -120,6 +122,13 @@ const outcomeOf = ({ probes }: Instance, kind: ProbeKind): { passes: boolean; kn
   return { passes, known_ms }
 }
 
+/** True if the startup probe reaches its failureThreshold before it can succeed. */
+const failsToStart = ({ failures, probe, wasLate }: Probed): boolean => {
+  if (failures === undefined) return false
+  const success_ms = firstSuccess_ms(probe, failures, 0)
+  return wasLate ? success_ms === Infinity : success_ms > rounds_ms(probe) + relistWait_ms
+}
+
 function* workFor(instance: Instance): Generator<Work<Write>> {
   const { isReady, name, started_ms } = instance
   const timer = (timer_ms: number): Pick<Work, "from_ms" | "timer_ms"> => ({ from_ms: started_ms + timer_ms, timer_ms })
@@ -127,6 +136,11 @@ function* workFor(instance: Instance): Generator<Work<Write>> {
   if (readiness !== undefined && readiness.passes !== isReady) {
     const detail = `${name} ${readiness.passes ? "passes" : "fails"} its readiness probe, but has ready=${isReady}`
     yield { name: "readiness", write: "readiness.written", detail, ...timer(readiness.known_ms) }
+  }
+  const { startup } = instance.probes
+  if (startup !== undefined && failsToStart(startup)) {
+    const detail = `${name} has failed its startup probe, but has not got SIGTERM`
+    yield { name: "kill", write: "container.stopping", detail, ...timer(rounds_ms(startup.probe)) }
   }
   const liveness = outcomeOf(instance, "liveness")
   if (liveness?.passes === false) {
@@ -158,11 +172,14 @@ const chart = decisionChart<View, Write>({
     readiness: `The final result of a readiness probe differs from isReady. It is due when that result has lasted for
       the rounds of the startup and the readiness probe. It is due at once if the first probe suffices.`,
     kill: `A liveness probe fails for good. It is due when that has lasted for the rounds of the startup and that
-      probe.`
+      probe. It is also due after the rounds of a startup probe that cannot succeed within those and relistWait_ms, or
+      with wasLate, of one that never can.`
   },
   terms: {
     probes: `By kind: the probe as in the spec; its failures, which are the periods of the container's age in which it
-      fails, if they are known; and wasLate, which is true if the kubelet may have run one late.`,
+      fails, if they are known; wasLate, which is true if the kubelet may have run one late; and carried, the failures
+      in a row with which the previous instance ended. Those count towards failureThreshold until a probe succeeds.
+      A probe of a port on which no container of the pod listens always fails.`,
     rounds: "The initial delay, and a period and a timeout for each unit of failureThreshold and of successThreshold."
   },
   states: {

@@ -54,12 +54,23 @@ export interface Probing {
   readonly to_ms: number
   /** True if a probe may have been late, so that the next one followed at once. */
   readonly wasLate: boolean
+  /** The failures in a row with which the previous instance ended. They count until a probe succeeds. */
+  readonly carried?: number | undefined
 }
 
 /** True if the probe can have failed failureThreshold times in a row. */
-export const canReachThreshold = (probe: Probe, failures: Failures, { from_ms, to_ms, wasLate }: Probing): boolean => {
+export const canReachThreshold = (probe: Probe, failures: Failures, probing: Probing): boolean => {
   const { failureThreshold = 3 } = probe
-  const periods = failureThreshold - (wasLate ? 2 : 1)
+  const { carried = 0, from_ms } = probing
+  if (canFailInARow(probe, failures, failureThreshold, probing)) return true
+  const latestFirst_ms = firstProbe_ms(probe, from_ms) + startResolution_ms + periodOf_ms(probe)
+  const fromFirstProbe = failures.filter((failure) => failure.from_ms <= latestFirst_ms)
+  return carried > 0 && canFailInARow(probe, fromFirstProbe, failureThreshold - carried, probing)
+}
+
+const canFailInARow = (probe: Probe, failures: Failures, times: number, probing: Probing): boolean => {
+  const { from_ms, to_ms, wasLate } = probing
+  const periods = times - (wasLate ? 2 : 1)
   const overrun_ms = Math.max(0, timeoutOf_ms(probe) - periodOf_ms(probe))
   const longest_ms = longestFailure_ms(failures, firstProbe_ms(probe, from_ms), to_ms)
   return longest_ms > 0 && longest_ms >= periods * periodOf_ms(probe) - overrun_ms

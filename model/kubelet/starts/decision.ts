@@ -96,8 +96,8 @@ const chart = decisionChart<View, Write>({
     isTerminating: `True once the kubelet has observed the pod's removal, has rejected or evicted it, or has found that
       all its containers have finished. A static pod whose manifest returns begins again.`,
     ...runtimeFields,
-    isWaiting: `True while the pod's sync may wait for something else: an image, a volume, a ConfigMap or Secret, a
-      hook, a startup probe, or another container that is being stopped. Also true if a container's spec is invalid.`,
+    isWaiting: `True while a container may lack an image that cannot be pulled, a volume, a ConfigMap or Secret, or
+      the start of a sidecar before it. Also true if a container's spec is invalid.`,
     killedForProbe: "The ids of the instances that this kubelet process has stopped for a failed probe."
   },
   writes: {

@@ -21,6 +21,7 @@ import type { Specification, Work } from "#model/specification.ts"
 export interface Termination {
   readonly override_s?: number | undefined
   readonly elapsed_ms: number
+  readonly hook_ms?: number | undefined
 }
 
 export interface View {
@@ -61,6 +62,9 @@ const grace_ms = ({ pod, termination }: View): number => gracePeriod_s(pod, term
 
 const elapsed_ms = ({ termination }: View): number => termination?.elapsed_ms ?? 0
 
+const sleep_ms = ({ pod }: View, { name }: Stop): number =>
+  (containerNamed(pod.spec, name)?.lifecycle?.preStop?.sleep?.seconds ?? 0) * 1_000
+
 const hasLeastTimeout = (stop: Stop): boolean => stop.grace_ms <= stopTimeout_ms(0)
 
 const givesFullGrace: Condition<View, Stop> = {
@@ -73,17 +77,18 @@ const givesFullGrace: Condition<View, Stop> = {
 }
 
 const keepsWithinGrace: Condition<View, Stop> = {
-  requires: "event.grace_ms is at most the timeout for the pod's grace period",
-  holds: (view, stop) => stop.grace_ms <= stopTimeout_ms(grace_ms(view))
+  requires: `event.grace_ms is at most the timeout for the pod's grace period, less the whole seconds that the
+    container's preStop hook took: termination.hook_ms, or else as much of the hook's sleep as has elapsed`,
+  holds: (view, stop) => {
+    const hook_ms = view.termination?.hook_ms ?? Math.min(sleep_ms(view, stop), elapsed_ms(view))
+    return stop.grace_ms <= stopTimeout_ms(grace_ms(view) - Math.floor(hook_ms / 1_000) * 1_000)
+  }
 }
 
 const followsPreStop: Condition<View, Stop> = {
   requires: `termination.elapsed_ms is at least as long as the sleep of the container's preStop hook, unless
     event.grace_ms is the least timeout`,
-  holds: (view, stop) => {
-    const sleep_s = containerNamed(view.pod.spec, stop.name)?.lifecycle?.preStop?.sleep?.seconds ?? 0
-    return elapsed_ms(view) >= sleep_s * 1_000 || hasLeastTimeout(stop)
-  }
+  holds: (view, stop) => elapsed_ms(view) >= sleep_ms(view, stop) || hasLeastTimeout(stop)
 }
 
 const followsDependents: Condition<View, Stop> = {
@@ -108,11 +113,22 @@ const givesContainerGrace: Condition<View, Stop> = {
 const isEnding = ({ isEvicted, pod, termination }: View): boolean =>
   termination !== undefined || isEvicted || hasDeletionTimestamp(pod)
 
-const containerToStop = (view: View): Run | undefined =>
-  view.runs.find(({ id, isRunning, name }) => {
-    if (!isRunning || view.stopping.includes(id)) return false
-    return !hasPreStop(containerNamed(view.pod.spec, name)) && dependentsOf(view, name).length === 0
-  })
+const workToStop = ({ pod }: View, name: string): string => {
+  if (hasPreStop(containerNamed(pod.spec, name))) return "hooked"
+  return isSidecarOf(pod, name) ? "sidecar" : "stop"
+}
+
+/** Of each kind of stop, the work for the first container. */
+const stopsDue = (view: View): Iterable<Work<Write>> => {
+  const byName = new Map<string, Work<Write>>()
+  for (const run of view.runs) {
+    if (!run.isRunning || view.stopping.includes(run.id) || dependentsOf(view, run.name).length > 0) continue
+    const name = workToStop(view, run.name)
+    const detail = `it is terminating, but ${run.name} has not got SIGTERM`
+    if (!byName.has(name)) byName.set(name, { name, write: "container.stopping", detail })
+  }
+  return byName.values()
+}
 
 /** A container that was stopped for a failed probe restarts whatever its exit code. */
 const hasFinished = ({ pod, runs, stopping }: View): boolean =>
@@ -128,10 +144,7 @@ function* due(view: View): Generator<Work<Write>> {
   const { isOrphan, isWaiting, pod, runs, termination } = view
   if (isOrphan || runs.length === 0 || (isWaiting && termination === undefined)) return
   if (runs.some(({ isRunning }) => isRunning)) {
-    const run = isEnding(view) ? containerToStop(view) : undefined
-    if (run === undefined) return
-    const name = isSidecarOf(pod, run.name) ? "sidecar" : "stop"
-    yield { name, write: "container.stopping", detail: `it is terminating, but ${run.name} has not got SIGTERM` }
+    if (isEnding(view)) yield* stopsDue(view)
   } else if (hasDeletionTimestamp(pod)) {
     if (isWaiting || (pod.metadata.finalizers ?? []).length > 0) return
     yield { name: "removal", write: "pod.deleted", detail: "it has stopped, but is not removed" }
@@ -149,10 +162,10 @@ const chart = decisionChart<View, Write>({
     isEvicted: "True once the kubelet has decided to evict or to preempt the pod.",
     termination: `Present once the pod's worker terminates it. elapsed_ms is the time since then. override_s is the
       grace period of a node shutdown's priority group, 1 for a hard eviction, or softEvictionPodGrace_max_s for a soft
-      one.`,
+      one. hook_ms, if it is known, is the time that the preStop hook of the stopped container took.`,
     runs: runtimeFields.runs,
     stopping: "The ids of the instances that have got SIGTERM.",
-    isWaiting: "True if a sync of the pod may wait for a volume, a ConfigMap or Secret, a hook, or a probed container."
+    isWaiting: "True if a sync of the pod may wait for a volume, a ConfigMap or a Secret."
   },
   writes: {
     "container.stopping": "Has the runtime send SIGTERM to the container event.name, and SIGKILL after event.grace_ms.",
@@ -163,6 +176,8 @@ const chart = decisionChart<View, Write>({
     stop: `The pod is ending, and a container without a preStop hook runs and has not got SIGTERM. If isWaiting is true,
       this and the other work is due only once termination is present.`,
     sidecar: "The same for a sidecar, once none of its dependents runs.",
+    hooked: `The same for a container or a sidecar with a preStop hook. Its deadline starts when the pod's preStop hooks
+      have ended, or have used up the grace period.`,
     removal:
       "The pod has a deletionTimestamp and no finalizer, its containers have all exited, and isWaiting is false.",
     end: `The pod has no deletionTimestamp and no terminal phase, and its containers have all exited. It is ending, or

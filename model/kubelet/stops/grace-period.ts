@@ -4,7 +4,7 @@
  * pkg/kubelet/kuberuntime/kuberuntime_container.go; synchronize in pkg/kubelet/eviction/eviction_manager.go, v1.36.
  */
 import { terminationGracePeriod_s } from "#model/limits.ts"
-import { podGrace_min_s, softEvictionPodGrace_max_s, stopGrace_min_s } from "#model/limits/kubelet.ts"
+import { podGrace_min_s, softEvictionPodGrace_max_s, stopGrace_min_s, killWait_min_s } from "#model/limits/kubelet.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 
 /** The grace period of a pod's termination. An eviction or a node shutdown gives an override, which can shorten it. */
@@ -24,3 +24,7 @@ export const containerGracePeriods_s = (pod: Pod, container: Container | undefin
 
 /** The time from SIGTERM to SIGKILL, if that much of a grace period is left. */
 export const stopTimeout_ms = (left_ms: number): number => Math.max(stopGrace_min_s * 1_000, left_ms)
+
+/** How long a kubelet waits for a pod that it evicts or preempts with this grace period (killPodNow). */
+export const killTimeout_ms = (grace_s: number): number =>
+  1_000 * Math.max(killWait_min_s, grace_s + Math.floor(grace_s / 2))

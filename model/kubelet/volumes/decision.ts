@@ -4,7 +4,8 @@
  * States: idle, preparing (initial: idle). The attach-detach controller's chart says when a volume is attached.
  * Time:   the volume manager acts as soon as the Node's status lists the volume as attached.
  * Errors: a pod that has waited attachWait_ms for its volumes fails its sync, and waits again.
- * Source: WaitForAttachAndMount in pkg/kubelet/volumemanager/volume_manager.go; getPVCExtractPV in populator/;
+ * Source: WaitForAttachAndMount and GetVolumesInUse in pkg/kubelet/volumemanager/volume_manager.go;
+ *         getPVCExtractPV and findAndRemoveDeletedPods in populator/;
  *         GenerateVerifyControllerAttachedVolumeFunc in pkg/volume/util/operationexecutor, v1.36.
  */
 import { decisionChart } from "#model/decision-chart.ts"
@@ -15,6 +16,7 @@ export interface Volume {
   readonly name: string
   readonly isBound: boolean
   readonly isAbandoned: boolean
+  readonly isAttachable?: boolean
   readonly isReportedInUse: boolean
   readonly isAttached: boolean
   readonly isMounted: boolean
@@ -23,6 +25,7 @@ export interface Volume {
 export interface View {
   readonly needsVolumes: boolean
   readonly hasStopped: boolean
+  readonly isRunning?: boolean
   readonly volumes: ReadonlyArray<Volume>
   readonly isWaiting: boolean
 }
@@ -35,6 +38,8 @@ export interface Write {
 const volumeOf = ({ volumes }: View, { volume }: Write): Volume | undefined =>
   volumes.find(({ name }) => name === volume)
 
+const isUnattachable = (view: View, write: Write): boolean => volumeOf(view, write)?.isAttachable === false
+
 const mountsUsableVolume: Rule<View, Write> = {
   hasBoundClaim: {
     requires: "the PVC of event.volume is bound",
@@ -45,13 +50,22 @@ const mountsUsableVolume: Rule<View, Write> = {
     holds: (view, write) => volumeOf(view, write)?.isAbandoned !== true
   },
   isReportedInUse: {
-    requires: "the Node lists event.volume in status.volumesInUse, so that the controller does not detach it",
-    holds: (view, write) => volumeOf(view, write)?.isReportedInUse === true
+    requires: `the Node lists event.volume in status.volumesInUse, so that the controller does not detach it, or the
+      volume is not attachable`,
+    holds: (view, write) => isUnattachable(view, write) || volumeOf(view, write)?.isReportedInUse === true
+  },
+  isAttached: {
+    requires: "the Node lists event.volume in status.volumesAttached, or the volume is not attachable",
+    holds: (view, write) => isUnattachable(view, write) || volumeOf(view, write)?.isAttached === true
   }
 }
 
-const isMountable = ({ isAbandoned, isAttached, isBound, isMounted }: Volume): boolean =>
-  isBound && isAttached && !isAbandoned && !isMounted
+const unmountsUnusedVolume: Rule<View, Write> = {
+  hasNoRunningContainer: { requires: "isRunning is not true", holds: ({ isRunning }) => isRunning !== true }
+}
+
+const isMountable = ({ isAbandoned, isAttachable = true, isAttached, isBound, isMounted }: Volume): boolean =>
+  isBound && (isAttached || !isAttachable) && !isAbandoned && !isMounted
 
 function* due({ hasStopped, isWaiting, needsVolumes, volumes }: View): Generator<Work<Write>> {
   const missing = needsVolumes && !isWaiting ? volumes.find(isMountable) : undefined
@@ -69,8 +83,10 @@ const chart = decisionChart<View, Write>({
     needsVolumes:
       "True if the kubelet has admitted the pod, does not terminate it, and has started none of its containers.",
     hasStopped: "True if the pod has a deletionTimestamp, and all containers that it has had have exited.",
+    isRunning: "True while a container of the pod runs.",
     volumes: `The pod's volumes that have a PVC, by their names in its spec. isReportedInUse and isAttached follow from
-      volumesInUse and volumesAttached in the Node's status. isMounted is true if the volume is mounted for this pod.`,
+      volumesInUse and volumesAttached in the Node's status. isMounted is true if the volume is mounted for this pod.
+      isAttachable is false if the volume needs no attachment, as with NFS or a CSIDriver without attachRequired.`,
     isWaiting: "True if the pod has other volumes to wait for, or another pod may have the same volume."
   },
   writes: {
@@ -78,14 +94,15 @@ const chart = decisionChart<View, Write>({
     "volume.unmounted": "Has the CSI driver unmount it."
   },
   work: {
-    mount: "needsVolumes is true, isWaiting is false, and a volume is bound, attached, not abandoned and not mounted.",
+    mount: `needsVolumes is true, isWaiting is false, and a volume is bound, not abandoned and not mounted. It is
+      attached, or not attachable.`,
     unmount: "hasStopped is true, and a volume is mounted."
   },
   terms: { abandoned: "A PVC that was terminating without its protection finalizer before the pod was created." },
   states: {
     preparing: {
       description: "The kubelet reports a volume as in use, waits until it is attached, and mounts it.",
-      allows: { "volume.mounted": { mountsUsableVolume }, "volume.unmounted": {} }
+      allows: { "volume.mounted": { mountsUsableVolume }, "volume.unmounted": { unmountsUnusedVolume } }
     }
   }
 })

@@ -87,7 +87,7 @@ export const unlessAny = (all: ReadonlyArray<Obstacle<Pod>>): ReadonlyArray<Unle
 
 /** A guarantee of a component without a specification. Its deadline counts from the end of the faults. */
 export const guaranteeAfterFaults = (
-  declared: Omit<LeadsToDeclaration<"pods">, "each" | "related" | "unless"> & { readonly step: Step }
+  declared: Omit<LeadsToDeclaration<"pods">, "each" | "related"> & { readonly step: Step }
 ): LeadsTo => {
   const all = obstacles[declared.step]
   const reads = Object.assign({}, ...all.map((obstacle) => obstacle.reads)) as Record<string, "namespace" | "node">
@@ -100,7 +100,7 @@ export const guaranteeAfterFaults = (
     ...declared,
     each: "pods",
     related: Object.fromEntries(related),
-    uses: all.flatMap(({ uses = [] }) => uses),
-    unless: unlessAny(all as ReadonlyArray<Obstacle<Pod>>)
+    uses: [...all, declared].flatMap(({ uses = [] }) => uses),
+    unless: [...unlessAny(all as ReadonlyArray<Obstacle<Pod>>), ...(declared.unless ?? [])]
   })
 }

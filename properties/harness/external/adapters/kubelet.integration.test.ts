@@ -1,7 +1,8 @@
 /** `check --without kubelet` with the real kubelet. It needs Go, and Linux with unprivileged user namespaces. */
 import { rmSync } from "node:fs"
 import { join } from "node:path"
-import { afterAll, beforeAll, expect, it, vi } from "vitest"
+import { Effect } from "effect"
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
 import { failedThenSucceeded } from "#properties/known-defects/failed-then-succeeded.ts"
 import { mirrorOfRejectedPod } from "#properties/known-defects/mirror-of-rejected-pod.ts"
 import { orphanUnmounted } from "#properties/known-defects/orphan-unmounted.ts"
@@ -10,6 +11,9 @@ import { readinessProbeSkipped } from "#properties/known-defects/readiness-probe
 import { terminalPhaseReverted } from "#properties/known-defects/terminal-phase-reverted.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
+import { cells } from "#properties/testing/wait-matrix.ts"
+import { Player } from "#properties/harness/component/player.ts"
+import { adapterFor, buildAdapter } from "#properties/harness/external/adapter-program.ts"
 
 const directory = newDirectory()
 /** The first test builds the adapter. */
@@ -53,3 +57,24 @@ it.each([failedThenSucceeded, mirrorOfRejectedPod, orphanUnmounted, orphanedPred
     expect((await inProcess("replay", scenario)).status).toBe(0)
   }
 )
+
+describe("the matrix of waits", () => {
+  // By default the cells are spread over all waits.
+  const stride = Math.max(1, Math.floor(cells.length / Number(process.env["PLIMSOLL_CASES"] ?? 14)))
+  let player: Player
+
+  beforeAll(async () => {
+    const adapter = adapterFor("kubelet")!
+    const build = buildAdapter(adapter, {}, () => {}, { coverPackages: adapter.coverPackages })
+    const commands = [[(await Effect.runPromise(build)).binary]]
+    player = new Player(
+      { replaced: "kubelet", clock: "virtual", commands, modules: [], isConfined: true, turn_max_ms: 60_000 },
+      {}
+    )
+  }, timeout)
+
+  it.each(cells.filter((_, index) => index % stride === 0))("$wait holds with the event $event", async ({ input }) => {
+    const outcome = await player.play({ source: input }, new AbortController().signal)
+    expect(outcome).toMatchObject({ violations: [], undecided: [], isQuiescent: true })
+  })
+})

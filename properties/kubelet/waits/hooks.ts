@@ -1,0 +1,41 @@
+/**
+ * How long a lifecycle hook runs. That follows from the hook, from the program that the runtime has recorded for the
+ * container, and from the faults of the machine.
+ * Source: Run in pkg/kubelet/lifecycle/handlers.go, v1.36.
+ */
+import type { History } from "#properties/framework/history.ts"
+import { request_ms } from "#properties/framework/history/bounds.ts"
+import { NodeFaults } from "#properties/kubelet/node-faults.ts"
+import { type Hook, hookDuration_ms } from "#properties/kubelet/programs.ts"
+import type { StartedRun } from "#properties/kubelet/runs.ts"
+import { onMachine_ms, type Wait } from "#properties/kubelet/waits/wait.ts"
+
+/** The latest time at which a hook begins that is due at `due_ms`. A pause or a slow runtime delays it. */
+const hookStart_ms = (history: History, machine: string, due_ms: number): number => {
+  const pauses = ["kubelet", "container-runtime"]
+    .flatMap((process) => history.processes.periods(`${process}/${machine}`, "paused"))
+    .toSorted((first, second) => first.from_ms - second.from_ms)
+  const latency_ms = history.part(NodeFaults).latency_ms(machine, due_ms)
+  let start_ms = due_ms + latency_ms
+  for (const { from_ms, to_ms } of pauses) {
+    if (from_ms <= start_ms + request_ms) start_ms = Math.max(start_ms, to_ms + latency_ms)
+  }
+  return start_ms
+}
+
+/** The latest time at which the hook ends, if it is due at `due_ms` and may run for `limit_ms`. */
+export const hookEnd_ms = (history: History, run: StartedRun, hook: Hook, due_ms: number, limit_ms: number): number => {
+  const start_ms = hookStart_ms(history, run.machine, due_ms)
+  const age_ms = onMachine_ms(history, start_ms + request_ms - run.started.at_ms)
+  return start_ms + onMachine_ms(history, Math.min(limit_ms, hookDuration_ms(run.program, hook, age_ms)))
+}
+
+export const postStartWaits = (history: History, run: StartedRun, hook: Hook | undefined): ReadonlyArray<Wait> => {
+  if (hook === undefined) return []
+  const from_ms = run.started.at_ms
+  const outages = history.processes.periods(`container-runtime/${run.machine}`, "over")
+  // A command ends with the runtime that executes it.
+  const failure = hook.exec && outages.find((outage) => outage.from_ms > hookStart_ms(history, run.machine, from_ms))
+  const to_ms = Math.min(hookEnd_ms(history, run, hook, from_ms, Infinity), failure?.from_ms ?? Infinity)
+  return [{ kind: "postStart", from_ms, to_ms }]
+}

@@ -1,0 +1,107 @@
+/**
+ * The image pulls of each machine. A kubelet pulls one image at a time, so a sync that needs an image also waits for
+ * the pulls of other pods.
+ * Source: serialImagePuller in pkg/kubelet/images/puller.go, v1.36.
+ */
+import type { Line } from "#model/events.ts"
+import type { Container, Pod } from "#model/objects/pod.ts"
+import { containersOf } from "#model/objects/pod/roles.ts"
+import type { History } from "#properties/framework/history.ts"
+import type { Moment } from "#properties/framework/history/versioned.ts"
+import { machineOf } from "#properties/kubelet/facts.ts"
+import { containerOf } from "#properties/kubelet/programs.ts"
+import { Runs } from "#properties/kubelet/runs.ts"
+import { Timelines } from "#properties/kubelet/timelines.ts"
+import { kubeletStart_ms, type Wait } from "#properties/kubelet/waits/wait.ts"
+
+interface Pull extends Wait {
+  readonly image: string
+}
+
+export class Pulls {
+  readonly hears = ["image.pullBegan", "image.pulled", "image.pullFailed", "image.removed"] as const
+  readonly #history: History
+  /** By machine, in the order in which they began. */
+  readonly #pulls: Timelines<ReadonlyArray<Pull>>
+  /** By machine and image: the first pull of the current kubelet process that has brought the image. */
+  readonly #arrivals: Timelines<Pull>
+
+  constructor(moment: Moment, history: History) {
+    this.#history = history
+    this.#pulls = new Timelines(moment)
+    this.#arrivals = new Timelines(moment)
+  }
+
+  onEvent({ actor, at_ms, entity: image, event }: Line): void {
+    const machine = machineOf(actor)
+    if (event.type === "image.removed") return this.#arrivals.set(`${machine} ${image}`, undefined)
+    const pulls = this.#pulls.get(machine) ?? []
+    if (event.type === "image.pullBegan") {
+      return this.#pulls.set(machine, [...pulls, { kind: "pull", image, from_ms: at_ms, to_ms: Infinity }])
+    }
+    const index = pulls.findLastIndex((pull) => pull.image === image)
+    if (index < 0) return
+    const ended = { ...pulls[index]!, to_ms: at_ms }
+    this.#pulls.set(machine, pulls.with(index, ended))
+    if (event.type === "image.pulled" && this.#arrived_ms(machine, image) === Infinity) {
+      this.#arrivals.set(`${machine} ${image}`, ended)
+    }
+  }
+
+  settle(): void {
+    this.#pulls.settle()
+    this.#arrivals.settle()
+  }
+
+  /** A restarted kubelet may pull an image again, because it has lost the record of the earlier pull. */
+  #arrived_ms(machine: string, image: string): number {
+    const pull = this.#arrivals.get(`${machine} ${image}`)
+    return pull === undefined || pull.from_ms < kubeletStart_ms(this.#history, machine) ? Infinity : pull.to_ms
+  }
+
+  /** The last pull of the machine that ends between these times, or is in progress. */
+  #lastPull(machine: string, since_ms: number, until_ms: number): ReadonlyArray<Wait> {
+    const outages = this.#history.processes.periods(`container-runtime/${machine}`, "over")
+    let last: Wait | undefined
+    for (const { from_ms, to_ms } of this.#pulls.get(machine) ?? []) {
+      if (from_ms > until_ms) break
+      const failure = outages.find((outage) => outage.from_ms >= from_ms)
+      const end_ms = Math.min(to_ms, until_ms, failure?.from_ms ?? Infinity)
+      if (end_ms >= (last?.to_ms ?? since_ms)) last = { kind: "pull", from_ms, to_ms: end_ms }
+    }
+    return last === undefined ? [] : [last]
+  }
+
+  #waitsFor(pod: Pod, { image, imagePullPolicy, name }: Container): ReadonlyArray<Wait> {
+    const machine = pod.spec.nodeName!
+    const runs = this.#history.part(Runs).ofPod(pod.metadata.uid, name)
+    const versions = this.#history.now.pods.versions(pod.metadata.uid)
+    // A sync keeps waiting for an image that the spec no longer has.
+    const images = new Set([image, ...versions.flatMap(({ object }) => containerOf(object, name)?.image ?? [])])
+    const arrived_ms = Math.max(...[...images].map((wanted) => this.#arrived_ms(machine, wanted)))
+    const between = (since_ms: number, until_ms: number): ReadonlyArray<Wait> =>
+      imagePullPolicy === "Always" || arrived_ms >= since_ms ? this.#lastPull(machine, since_ms, until_ms) : []
+
+    const first_ms = versions[0]?.at_ms ?? 0
+    const latest = runs.at(-1)
+    if (latest === undefined) return between(first_ms, Infinity)
+    const forLatest = between(runs.at(-2)?.exits[0]?.at_ms ?? first_ms, latest.created.at_ms)
+    const isRunning = this.#history.containers.ofUid(latest.podUid).some(({ id }) => id === latest.id)
+    return isRunning ? forLatest : [...forLatest, ...between((latest.exits[0] ?? latest.created).at_ms, Infinity)]
+  }
+
+  /** True if a container that may not be pulled can have found its image missing. */
+  mayLackImage({ metadata, spec }: Pod): boolean {
+    const first_ms = this.#history.now.pods.first(metadata.uid)?.at_ms ?? 0
+    return containersOf(spec).some(
+      ({ image, imagePullPolicy }) => imagePullPolicy === "Never" && this.#arrived_ms(spec.nodeName!, image) >= first_ms
+    )
+  }
+
+  /** The pulls during which a container of the pod lacked both a running instance and its image. */
+  waitsOf(pod: Pod): ReadonlyArray<Wait> {
+    return [...containersOf(pod.spec), ...(pod.spec.ephemeralContainers ?? [])].flatMap((container) =>
+      container.imagePullPolicy === "Never" ? [] : this.#waitsFor(pod, container)
+    )
+  }
+}

@@ -1,0 +1,54 @@
+/** A period in which a kubelet cannot act on a pod, and the exemption that each kind of wait gives. */
+import { attachWait_ms } from "#model/limits/storage.ts"
+import type { History } from "#properties/framework/history.ts"
+import { slow } from "#properties/framework/history/bounds.ts"
+import type { Exemption } from "#properties/framework/property.ts"
+import type { Postponement } from "#properties/framework/specification/component.ts"
+import { syncInProgress } from "#properties/kubelet/exemptions.ts"
+import { syncRetry_ms } from "#properties/kubelet/facts.ts"
+
+export interface Wait {
+  readonly kind: "postStart" | "preStop" | "pull" | "mount" | "stop" | "failedStop" | "preemption" | "predecessor"
+  readonly from_ms: number
+  /** For a wait in progress: the latest time at which it ends, or Infinity if nothing limits it. */
+  readonly to_ms: number
+}
+
+const hookInProgress: Exemption = {
+  name: "hook-in-progress",
+  reason: "A pod's worker waits for a lifecycle hook, even if the hook's container exits meanwhile."
+}
+
+const stopInProgress: Exemption = {
+  name: "stop-in-progress",
+  reason: "A pod's worker waits for the container that it stops, and repeats a stop that has failed (killContainer)."
+}
+
+const exemptions: Readonly<Record<Wait["kind"], Exemption>> = {
+  postStart: hookInProgress,
+  preStop: hookInProgress,
+  pull: syncInProgress,
+  // A sync fails if its volumes take longer, and the next sync reports the pod's status.
+  mount: { ...syncInProgress, atMost_ms: slow(attachWait_ms + syncRetry_ms) },
+  stop: stopInProgress,
+  failedStop: stopInProgress,
+  predecessor: stopInProgress,
+  preemption: {
+    name: "preemption-in-progress",
+    reason: "Kubernetes' kubelet handles no other pod while it waits for a preempted one to stop (HandlePodAdditions)."
+  }
+}
+
+export const postponementsOf = (waits: ReadonlyArray<Wait>): ReadonlyArray<Postponement> =>
+  waits.map(({ kind, to_ms }) => ({ exemption: exemptions[kind], until_ms: to_ms }))
+
+/** When the last of the waits ends. It is -Infinity if there is none. */
+export const endOf_ms = (waits: ReadonlyArray<Wait>): number => Math.max(-Infinity, ...waits.map(({ to_ms }) => to_ms))
+
+/** The longest simulated time that a timer of a machine takes. */
+export const onMachine_ms = ({ faultFree }: History, timer_ms: number): number =>
+  faultFree.doClocksAgree ? timer_ms : slow(timer_ms)
+
+/** A kubelet process inherits no wait from the process before it. */
+export const kubeletStart_ms = ({ processes }: History, machine: string): number =>
+  processes.get(`kubelet/${machine}`)?.started_ms ?? 0

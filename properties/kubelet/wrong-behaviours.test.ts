@@ -1,0 +1,59 @@
+/** For several allowances of the kubelet's checks: the nearest wrong behaviour, which must still fail. */
+import { Effect } from "effect"
+import { expect, it } from "vitest"
+import { admit } from "#impl/kubelet/admission.ts"
+import { properties } from "#properties/all.ts"
+import { Monitors } from "#properties/harness/engine/check/monitors.ts"
+import { runOf } from "#properties/testing/kubelet-run.ts"
+import { checkRun } from "#properties/testing/outcomes.ts"
+
+const main = { name: "main", image: "web:1" }
+const needing = (cpu: string): object => ({ containers: [{ ...main, resources: { requests: { cpu } } }] })
+const manifest = (spec: object): object => ({ type: "manifest.write", name: "agent", node: "worker-1", spec })
+
+it("a mirror pod that admission could refuse is still owed if the kubelet never asks for it", () => {
+  const operations = [manifest({ containers: [main], priority: 2_000_001_000 })]
+  const verdict = checkRun("kubelet.mirror-pod-created-promptly", operations, {
+    kubelet: { shows: () => Effect.never }
+  })
+  expect(verdict).toContain("without a mirror pod")
+})
+
+it("a replaced manifest justifies no rejection once the kubelet has had time to read its successor", () => {
+  const slow = { containers: [{ ...main, args: ["--stop-ms=100000"] }], terminationGracePeriodSeconds: 120 }
+  const operations = [
+    manifest(slow),
+    manifest(needing("4")),
+    manifest(needing("1")),
+    { type: "pod.create", at_ms: 65_000, name: "p", spec: { ...needing("1"), nodeName: "worker-1" } }
+  ]
+  const countsOldManifest: typeof admit = (pod, others, node) =>
+    admit(pod, pod.metadata.name === "p" ? [pod, pod, pod, pod] : others, node)
+  expect(checkRun("kubelet.rejection-justified", operations, { kubelet: { admit: countsOldManifest } })).toContain(
+    "OutOfcpu"
+  )
+})
+
+it("a container may not become ready while the port of its probe is closed", () => {
+  const { lines } = runOf({ p: { containers: [{ ...main, readinessProbe: { tcpSocket: { port: 8080 } } }] } }, 40_000)
+  const onOtherPort = lines.map((line) =>
+    line.event.type === "container.created"
+      ? { ...line, event: { ...line.event, program: { ...line.event.program, ports: [81] } } }
+      : line
+  )
+  const monitors = new Monitors(properties.filter(({ id }) => id === "kubelet.ready-needs-probe-success"))
+  expect(monitors.onEvent(onOtherPort)[0]?.message).toContain("hasPassedProbes")
+})
+
+it("a preemptor may be admitted beside its running victim only after one and a half grace periods", () => {
+  const { lines } = runOf({ p: needing("3") }, 40_000, [], [{ ...manifest(needing("3")), at_ms: 30_000 }])
+  const preempted = lines.find(({ event }) => event.type === "podWorker.preempted")!
+  const admitted = lines.findLast(({ event }) => event.type === "podWorker.started")!
+  const ifAdmittedAfter = (wait_ms: number): string | undefined => {
+    const admission = { ...admitted, seq: preempted.seq + 1, clock_ms: preempted.clock_ms + wait_ms }
+    const monitors = new Monitors(properties.filter(({ id }) => id === "kubelet.rejection-justified"))
+    return monitors.onEvent([...lines.slice(0, admission.seq), admission])[0]?.message
+  }
+  expect(ifAdmittedAfter(45_000)).toBeUndefined()
+  expect(ifAdmittedAfter(44_000)).toContain("fitsResources")
+})
