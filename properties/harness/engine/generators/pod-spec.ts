@@ -9,6 +9,7 @@ import { hooks, withHealthChanges, probes } from "#properties/harness/engine/gen
 import type { Swarm, Topology } from "#properties/harness/engine/generators/run-input.ts"
 import { readinessGate } from "#properties/harness/engine/generators/operations/pod-readiness-gate.ts"
 import { withUnknownImages } from "#properties/harness/engine/generators/unknown-images.ts"
+import { withLongWaits } from "#properties/harness/engine/generators/long-waits.ts"
 
 export const programKinds = ["server", "job", "crasher", "stubborn"] as const
 
@@ -175,7 +176,7 @@ const builtInSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any"):
 }
 
 export const podSpec = (on: Swarm, topology: Topology, restarts: "Always" | "any"): fc.Arbitrary<GivenPodSpec> => {
-  const spec = builtInSpec(on, topology, restarts)
+  const spec = withLongWaits(on, builtInSpec(on, topology, restarts))
   return topology.programs === undefined ? spec : spec.chain(withUnknownImages)
 }
 

@@ -3,6 +3,7 @@ import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import type { ComponentName } from "#properties/harness/engine/generators/component-names.ts"
 import type { FocusArea } from "#properties/harness/engine/generators/focus-area-names.ts"
+import { longWaits } from "#properties/harness/engine/generators/long-waits.ts"
 
 export type FaultPattern =
   | "crash"
@@ -332,5 +333,19 @@ export const profiles: ReadonlyArray<Profile> = [
     options: ["run:cloud", "run:services"],
     specs: /requests/,
     hasNodes: true
+  },
+  {
+    component: "kubelet",
+    areas: [],
+    weight: 1,
+    first: ["pod.create", "pod.create", "pod.create", "manifest.write"],
+    own: /^(pod\.(create|recreate|delete)|manifest\.)/,
+    around: /^(pod\.|node\.label)/,
+    processes: ofNode,
+    resources: ["pods", "pods", "nodes"],
+    faults: nodeFaults,
+    options: [longWaits],
+    specs: /badImages|requests|graces|priorities|sidecars|init|readiness|probes|hooks|memory/,
+    hasLongTimers: true
   }
 ]

@@ -10,6 +10,7 @@ import {
   fields, nodeName, type Act, type OperationKinds
 } from "#properties/harness/engine/generators/operations/operation-kind.ts"
 import { Shell } from "#properties/harness/engine/generators/operations/shell.ts"
+import { withLongWaits } from "#properties/harness/engine/generators/long-waits.ts"
 
 const names = fc.constantFrom("agent", "agent", "logger")
 /** kubeadm's priority. With a lower one the scheduler preempts the mirror pod, and the static pod keeps running. */
@@ -34,7 +35,8 @@ const change = (node: string, name: string, written: ReadonlyArray<Manifest>): A
 export const manifestOperation: OperationKinds<"manifest.write" | "manifest.remove"> = {
   "manifest.write": {
     weight: 2, likelihood: 0.25,
-    generate: (scene) => fields("manifest.write", { name: names, node: nodeName(scene), spec }),
+    generate: (scene) =>
+      fields("manifest.write", { name: names, node: nodeName(scene), spec: withLongWaits(scene.on, spec) }),
     act: ({ name, node, spec: given }) => change(node, name, [{ name, spec: given }])
   },
   "manifest.remove": {
