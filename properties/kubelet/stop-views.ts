@@ -29,7 +29,7 @@ export class StopViews {
   readonly #runs: Runs
   /** By the seq of an eviction for pressure: its override, if the kind of its threshold is certain. */
   readonly #overrides_s = new Map<number, number>()
-  /** By container: when the runtime performed the stop that a failed probe or hook had caused. */
+  /** By container and failure: when the runtime performed the stop that a failed probe or hook had caused. */
   readonly #stoppedAlone_ms = new Map<string, number>()
   /** The containers that were stopped with the override of an earlier kubelet process, which happens only once. */
   readonly #stoppedForEarlier = new Set<string>()
@@ -82,8 +82,10 @@ export class StopViews {
     const container = specOf(this.#history, run)
     const hasFailedHook = run !== undefined && container !== undefined && failsItsHook(run.program, container)
     const hasFailed = run?.probeFailure !== undefined || hasFailedHook
-    if (hasFailed && !this.#stoppedAlone_ms.has(entity)) this.#stoppedAlone_ms.set(entity, clock_ms)
-    return this.#stoppedAlone_ms.get(entity) === clock_ms
+    // A restarted kubelet finds the failure again, and stops the container again.
+    const key = `${entity} ${run?.probeFailure?.seq}`
+    if (hasFailed && !this.#stoppedAlone_ms.has(key)) this.#stoppedAlone_ms.set(key, clock_ms)
+    return this.#stoppedAlone_ms.get(key) === clock_ms
   }
 
   #overridesOf({ evictions }: Worker, { event }: Termination): Overrides {
