@@ -14,7 +14,7 @@ import { hasCondition } from "#model/objects/conditions.ts"
 import type { Node } from "#model/objects/node.ts"
 import { ByActor } from "#properties/framework/by-actor.ts"
 import { committed, type History, type Part } from "#properties/framework/history.ts"
-import { retried_ms, slow, sync_ms } from "#properties/framework/history/bounds.ts"
+import { retried_ms, slow, sync_ms, request_ms } from "#properties/framework/history/bounds.ts"
 import { Directories } from "#properties/kubelet/directories.ts"
 import { evictable } from "#properties/kubelet/eviction-views.ts"
 import { machineOf, memoryCapacity, prompt_ms, using, wasPaused } from "#properties/kubelet/facts.ts"
@@ -49,8 +49,12 @@ const onlyUnderPressure = always({
     wasCallDelayed(history, machineOf(actor), at_ms) }],
   check: ({ type }, { actor, entity, history, line }) => {
     const [machine, resource] = [machineOf(actor), resourceOf(entity)]
+    // A container may exit during the call of the runtime that follows the measurement.
+    const exits_ms = history.part(Runs).memoryUsers(machine).flatMap(({ exits }) => exits[0]?.event.finished_ms ?? [])
+    const measured_ms = [line.clock_ms, ...exits_ms.filter((exit_ms) => exit_ms >= line.clock_ms - request_ms)]
+    const wasLow = (clock_ms: number): boolean => levelOf(history, machine, resource, clock_ms) !== "none"
     return history.part(NodeFaults).pressure(machine, resource) !== undefined
-      || (resource === "memory" && levelOf(history, machine, resource, line.clock_ms) !== "none")
+      || (resource === "memory" && measured_ms.some(wasLow))
       || `emitted ${type} for ${entity} although that resource is not low`
   }
 })

@@ -4,7 +4,9 @@
  * Source: pkg/kubelet/pod_workers.go allowStaticPodStart, kubelet.go syncLoop and makePodSourceConfig, v1.36.
  */
 import type { Line } from "#model/events.ts"
+import { requestTimeout_ms } from "#model/limits.ts"
 import { manifestsCheck_ms } from "#model/limits/kubelet.ts"
+import type { Pod } from "#model/objects/pod.ts"
 import { isMirror, staticNamespace } from "#model/objects/pod/static.ts"
 import type { History } from "#properties/framework/history.ts"
 import { slow, sync_ms } from "#properties/framework/history/bounds.ts"
@@ -21,6 +23,7 @@ import {
 import { Waits } from "#properties/kubelet/waits.ts"
 import { endOf_ms } from "#properties/kubelet/waits/wait.ts"
 import { isMirrorRefused, mirrorRefused } from "#properties/kubelet/refused-mirrors.ts"
+import { waitingStaticPods } from "#properties/kubelet/waiting-static-pods.ts"
 
 /** A static pod of higher priority may preempt another. Source: Preemptable in pkg/kubelet/types, v1.36. */
 const wasPreempted = (history: History, node: string, uid: string): boolean =>
@@ -106,9 +109,13 @@ const healthySince_ms = (history: History, machine: string): number => Math.max(
 /** A pod with a node selector may need the Node to be read again. */
 const startsWithoutApi = (history: History) => {
   const [kubelets, manifests, waits] = [history.part(Kubelets), history.part(Manifests), history.part(Waits)]
+  /** After a fault, the read for a static pod may last until its timeout, and so outlast the pod's manifest. */
+  const staticPodsOn = (node: string): ReadonlyArray<Pod> => history.faultFree.isSinceStart
+    ? Array.from(manifests.current.values(), ({ pod }) => pod)
+    : waitingStaticPods(history, `kubelet/${node}`, history.at_ms - requestTimeout_ms)
   /** A kubelet admits one pod at a time, so all wait while it reads the Node for one of them. */
   const mayReadNode = (node: string): boolean =>
-    [...history.now.pods.by("node", node), ...Array.from(manifests.current.values(), ({ pod }) => pod)]
+    [...history.now.pods.by("node", node), ...staticPodsOn(node)]
       .some((pod) => pod.spec.nodeName === node && (pod.spec.nodeSelector ?? pod.spec.affinity) !== undefined
         && !isMirror(pod) && kubelets.worker(node, pod.metadata.uid) === undefined)
   /** By uid: the last time at which the kubelet had nothing to do for the pod. */
