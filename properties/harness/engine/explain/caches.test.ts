@@ -1,12 +1,13 @@
 import { expect, it } from "vitest"
 import { reported_ms } from "#properties/framework/history/bounds.ts"
 import { seenBy } from "#properties/harness/engine/explain/caches.ts"
+import { digestPlus } from "#model/objects/digest.ts"
 
 const actor = "kubelet/a"
-const report = (resourceVersion: number) => ({
+const report = (resourceVersion: number, more = {}) => ({
   actor,
   entity: "pods?spec.nodeName=a",
-  event: { type: "reflector.reported", resource: "pods", resourceVersion }
+  event: { type: "reflector.reported", resource: "pods", resourceVersion, ...more }
 })
 const commit = (revision: number, nodeName = "a") => ({
   event: {
@@ -14,7 +15,7 @@ const commit = (revision: number, nodeName = "a") => ({
     resource: "pods",
     key: "/registry/pods/default/web",
     revision,
-    object: { kind: "Pod", spec: { nodeName } }
+    object: { kind: "Pod", metadata: { namespace: "default", name: "web" }, spec: { nodeName } }
   }
 })
 const later = { at_ms: reported_ms + 1, event: { type: "key.added" } }
@@ -39,4 +40,13 @@ it("says nothing of a cache whose report may still come, or whose process has en
 
 it("ignores the changes outside the cache's selector", () => {
   expect(seen(report(1), commit(2, "b"), later)).toContain("up to date")
+})
+
+it("names the object in which a cache differs from its own revision", () => {
+  const holding = (...revisions) => report(3, { digest: revisions.reduce(digestPlus, 0) })
+  const deletion = { event: { ...commit(3).event, type: "object.deleted" } }
+  expect(seen(commit(2), deletion, holding())).toContain("up to date")
+  expect(seen(commit(2), deletion, holding(2))).toContain("it kept an earlier version of default/web")
+  expect(seen(commit(2), holding())).toContain("it lacked default/web")
+  expect(seen(commit(2), holding(7, 8))).toContain("several objects")
 })

@@ -3,7 +3,13 @@ import type { ApiResource } from "#impl/http/api-resources.ts"
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { isChange } from "#properties/framework/history.ts"
-import { type Cache, cachesOf, selects } from "#properties/harness/engine/explain/caches.ts"
+import {
+  type Cache,
+  cachesOf,
+  corruptionOf,
+  corruptionText,
+  selects
+} from "#properties/harness/engine/explain/caches.ts"
 import { epochOf_ms, type Timeline } from "#properties/harness/engine/explain/moment.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { withoutSecretValues } from "#properties/harness/engine/report/secret-values.ts"
@@ -82,10 +88,15 @@ export class PastCluster {
       addEvents(this.#versions, this.trace.lines, this.epoch_ms)
     }
     if (this.viewer === undefined || resource === "events") return this.#versions.at(resource, seq)
-    const cached = this.#cachesAt(resource, seq).flatMap((cache) =>
-      [...this.#versions.at(resource, seq, cache.revision)].filter(([, object]) => selects(cache, object))
-    )
-    return new Map(cached)
+    return new Map(this.#cachesAt(resource, seq).flatMap((cache) => this.#objectsIn(cache, seq)))
+  }
+
+  #objectsIn(cache: Cache, seq: number): ReadonlyArray<readonly [string, ApiObject]> {
+    const objects = this.#versions.at(cache.resource, seq, cache.revision)
+    const { held, key = "" } = corruptionOf(cache, this.trace.lines) ?? {}
+    if (held === undefined) objects.delete(key)
+    else objects.set(key, held)
+    return [...objects].filter(([, object]) => selects(cache, object))
   }
 
   /** What a client must know to read the objects of this resource correctly. */
@@ -97,10 +108,14 @@ export class PastCluster {
     }
     const caches = this.#cachesAt(resource, seq)
     if (caches.length === 0) return [`${this.viewer} reports no cache of ${resource} at this moment`]
-    return caches.map(
-      ({ reflector, report, revision }) =>
-        `${this.viewer} last reported its cache of ${reflector} at event ${report.seq}, with revision ${revision}`
-    )
+    return caches.flatMap((cache) => {
+      const { reflector, report, revision } = cache
+      const corruption = corruptionOf(cache, this.trace.lines)
+      return [
+        `${this.viewer} last reported its cache of ${reflector} at event ${report.seq}, with revision ${revision}`,
+        ...(corruption === undefined ? [] : [corruptionText(corruption)])
+      ]
+    })
   }
 
   /** What the file does not show. */
