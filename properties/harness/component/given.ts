@@ -15,6 +15,7 @@ import { type FieldUse, isStricter, undecidableBy } from "#properties/harness/ma
 import { fieldReason, waivesField } from "#properties/harness/manifests/fields/verdict.ts"
 import { appliedSources, waiversOf } from "#properties/harness/manifests/run-scenario/play.ts"
 import type { Reason } from "#properties/harness/engine/report/report.ts"
+import { notModelledId } from "#properties/harness/engine/check/unmodelled-fields.ts"
 
 export interface GivenRun {
   readonly file: string
@@ -46,7 +47,9 @@ const scenarioRun = (file: string, { properties }: ComponentFlags): GivenRun => 
   const scenario = withStandIns(written, { keepsValues: false, files: written.modules })
   const { application, checks, seed, steps } = scenario
   const uses = (application.fieldUses ?? []).filter((use) => isStricter(use) || isUnspecified(use))
-  const accepted = [...(checks.accepted ?? []), ...undecidableBy(uses)]
+  // The report names these fields with their lines, so the run need not.
+  const named = uses.map(({ subject }) => ({ property: notModelledId, object: subject }))
+  const accepted = [...(checks.accepted ?? []), ...named, ...undecidableBy(uses)]
   const input = runInputFor(application, steps, seed, uses.length === 0 ? checks : { ...checks, accepted })
   const unmodelled = uses
     .filter((use) => !waiversOf(scenario).some((waiver) => waivesField(waiver, use)))

@@ -91,6 +91,7 @@ export class Run {
       options.hides === undefined ? replacedIn(input.topology) : [options.hides],
       { keepsGoing: input.isSuite === true, reportsAtOnce: reportsAtOnce(input) }
     )
+    this.#checker.acceptFields(input.script?.accepted)
     if (options.findsTargets === true) for (const monitors of this.#allMonitors) monitors.findTargets()
     const hidden = options.hides && new HiddenJournal(options.hides)
     // A real controller may serve the webhooks of its own manifests, from outside the cluster.

@@ -70,7 +70,7 @@ export interface Holder {
   readonly resource: string
   readonly ref: ObjectRef
   readonly found: ReadonlyArray<FoundGap>
-  /** True if the object's annotation accepts its fields. */
+  /** True if a waiver accepts the fields of the object, or of its owner. */
   readonly isWaived: boolean
   /** When the object was deleted, or lost the fields. */
   readonly until_ms: number
@@ -105,6 +105,8 @@ const relatedUids = (uid: string, store: Stored): ReadonlyArray<string> => {
 }
 
 export class UnmodelledFields {
+  /** The objects whose fields the run's script accepts, as "Deployment shop/web". */
+  accepted: ReadonlyArray<string> = []
   /** By uid. */
   readonly #holders = new Map<string, Holder>()
   /** Simulated components ignore the same fields as the specification, so they are never exempt. */
@@ -114,14 +116,21 @@ export class UnmodelledFields {
     if (event.type === "run.started") this.#hasExternalComponent = event.replaced !== undefined
     if (!this.#hasExternalComponent || !isChange(event)) return
     const object = event.object as ApiObject
-    const { annotations, uid } = object.metadata
+    const { uid } = object.metadata
     const found = gapsIn(object).filter(({ gap }) => gap.unspecifiedFor !== undefined)
     const before = this.#holders.get(uid)
     if (found.length > 0) {
-      const isWaived = annotations?.[`plimsoll/waive.${notModelledId}`] !== undefined
+      const isWaived = this.#isWaived(object)
       const until_ms = event.type === "object.deleted" ? at_ms : Infinity
       this.#holders.set(uid, { resource: event.resource, ref: refOf(object), found, isWaived, until_ms })
     } else if (before?.until_ms === Infinity) this.#holders.set(uid, { ...before, until_ms: at_ms })
+  }
+
+  #isWaived(object: ApiObject): boolean {
+    const { annotations, ownerReferences } = object.metadata
+    if (annotations?.[`plimsoll/waive.${notModelledId}`] !== undefined) return true
+    if (this.accepted.includes(refText(refOf(object)))) return true
+    return ownerReferences?.some(({ uid }) => this.#holders.get(uid)?.isWaived) === true
   }
 
   get isEmpty(): boolean {

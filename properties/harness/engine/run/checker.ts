@@ -6,7 +6,8 @@ import { Monitors, type Reporting } from "#properties/harness/engine/check/monit
 import { Replacement } from "#properties/harness/engine/check/replacement.ts"
 import { type Broken, chartViolation, textOf } from "#properties/harness/engine/check/violation.ts"
 import type { Judge, Options } from "#properties/harness/engine/run/options.ts"
-import { type Cause, causeText } from "#properties/harness/engine/check/unmodelled-fields.ts"
+import { type Cause, causeText, notModelledId } from "#properties/harness/engine/check/unmodelled-fields.ts"
+import type { Accepted } from "#model/events/steps.ts"
 
 /** The most events in a batch. It affects only how far a run goes on after a violation. */
 export const batch = 2_000 // ASSUMED: 4 % faster than 500; more gains little.
@@ -49,6 +50,12 @@ export class Checker {
   }
   get isDecided(): boolean {
     return this.#found.size > 0 && this.#options.collect !== true
+  }
+
+  /** Call it before the first event. */
+  acceptFields(accepted: ReadonlyArray<Accepted> = []): void {
+    const subjects = accepted.filter(({ property }) => property === notModelledId).map(({ object }) => object)
+    for (const { monitors } of [this, ...this.replacements]) monitors.fields.accepted = subjects
   }
 
   /** What the monitors could not decide, and the fields that kept a component from being blamed. */

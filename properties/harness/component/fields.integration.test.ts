@@ -1,0 +1,28 @@
+/** The real scheduler leaves a pod pending for a field that is not modelled. It needs Go. */
+import { writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { afterAll, beforeAll, expect, it, vi } from "vitest"
+import { stringify } from "yaml"
+import { workload } from "#properties/testing/applications.ts"
+import { inProcess, newDirectory } from "#properties/testing/cli.ts"
+import { GOFLAGS } from "#properties/testing/go.ts"
+
+beforeAll(() => void vi.stubEnv("GOFLAGS", GOFLAGS))
+afterAll(() => vi.unstubAllEnvs())
+
+const check = async (accepted) => {
+  const file = join(newDirectory(), "large.scenario.yaml")
+  const manifests = [workload("small"), workload("web", { pod: { resources: { requests: { cpu: "500" } } } })]
+  writeFileSync(file, stringify({ cluster: { nodes: 1 }, manifests, accepted, steps: [{ advance: "1m" }] }))
+  const flags = ["--without=scheduler", "--jobs=1", "--json", "--out", newDirectory()]
+  const { stderr, stdout } = await inProcess("check", ...flags, "-f", file)
+  expect(stdout, stderr).not.toBe("")
+  return JSON.parse(stdout).report
+}
+
+it("names the field instead of blaming the scheduler, and holds if the scenario accepts it", async () => {
+  const message = expect.stringContaining("Deployment default/web: spec.template.spec.resources is not modelled")
+  expect(await check([])).toMatchObject({ exitCode: 5, findings: [], undecided: [{ message }] })
+  const accepted = [{ property: "field.not-modelled", object: "Deployment default/web" }]
+  expect(await check(accepted)).toMatchObject({ exitCode: 0, undecided: [] })
+})
