@@ -23,7 +23,7 @@ const lettersOf = (markup = "") => letters(markup.replace(/<[^>]*>|&#\d+;/g, "")
 
 describe("the site", () => {
   it("has no broken link, and no anchor twice", () => {
-    expect(pages).toHaveLength(spec.components.length + 2)
+    expect(pages).toHaveLength(spec.components.length + 3)
     expect(pages.flatMap(([path, text]) => [...new Set(all(text, / (?:href|src)="(?!data:)([^"]*)"/g))]
       .filter((url) => !resolves(path, url)).map((url) => `${path}: ${url}`))).toEqual([])
     const index = JSON.parse(files.get("assets/search-index.js").replace(/^.*? = /, ""))

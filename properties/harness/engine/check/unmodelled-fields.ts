@@ -116,7 +116,9 @@ export class UnmodelledFields {
     if (event.type === "run.started") this.#hasExternalComponent = event.replaced !== undefined
     if (!this.#hasExternalComponent || !isChange(event)) return
     const object = event.object as ApiObject
-    const { uid } = object.metadata
+    // The trace of a store may have any value under a key.
+    const uid = (object as Partial<ApiObject> | undefined)?.metadata?.uid
+    if (uid === undefined) return
     const found = gapsIn(object).filter(({ gap }) => gap.unspecifiedFor !== undefined)
     const before = this.#holders.get(uid)
     if (found.length > 0) {
@@ -130,7 +132,7 @@ export class UnmodelledFields {
     const { annotations, ownerReferences } = object.metadata
     if (annotations?.[`plimsoll/waive.${notModelledId}`] !== undefined) return true
     if (this.accepted.includes(refText(refOf(object)))) return true
-    return ownerReferences?.some(({ uid }) => this.#holders.get(uid)?.isWaived) === true
+    return ownerReferences?.some((owner) => this.#holders.get(owner.uid)?.isWaived) === true
   }
 
   get isEmpty(): boolean {
