@@ -27,7 +27,7 @@ export interface Parts {
 export const defaultParts: Parts = { tellsOf: () => true }
 
 /** Recovers after a restart: running containers continue, and those lost in a reboot are recorded as exited. */
-const recover = ({ containers, exits, network, process, records: { append }, state }: Omit<Context, "isCallerConnected">
+const recover = ({ containers, exits, network, process, records: { append }, state }: Omit<Context, "isCallerWaiting">
 ) => {
   const lost: Array<records.Record> = []
   for (const sandbox of state.content.sandboxes.values()) {
@@ -51,10 +51,10 @@ const recover = ({ containers, exits, network, process, records: { append }, sta
 }
 
 class Server {
-  readonly #context: Omit<Context, "isCallerConnected">
+  readonly #context: Omit<Context, "isCallerWaiting">
   readonly #latency_ms: () => number
 
-  constructor(context: Omit<Context, "isCallerConnected">, latency_ms: () => number) {
+  constructor(context: Omit<Context, "isCallerWaiting">, latency_ms: () => number) {
     this.#context = context
     this.#latency_ms = latency_ms
   }
@@ -62,12 +62,15 @@ class Server {
   accept(connection: Connection): void {
     /** The cancel functions of pending stopContainer calls, by call ID. */
     const stops = new Map<number, () => void>()
+    const cancelled = new Set<number>()
     connection.handle({
       frame: (frame: KubeletFrame) => {
         switch (frame.type) {
           case "subscribe": return this.#context.state.subscribe(connection)
-          case "cancel": return stops.get(frame.id)?.()
-          case "call": return this.#afterLatency(() => this.#call(connection, stops, frame.id, frame.call))
+          case "cancel":
+            cancelled.add(frame.id)
+            return stops.get(frame.id)?.()
+          case "call": return this.#afterLatency(() => this.#call(connection, stops, cancelled, frame.id, frame.call))
         }
       },
       closed: () => {
@@ -83,7 +86,9 @@ class Server {
     else task()
   }
 
-  #call(connection: Connection, stops: Map<number, () => void>, id: number, call: Call): void {
+  #call(
+    connection: Connection, stops: Map<number, () => void>, cancelled: ReadonlySet<number>, id: number, call: Call
+  ): void {
     const { exits, process, state } = this.#context
     const respond = (answer: Answer) =>
       connection.send({ type: "answer", id, answer } satisfies RuntimeFrame, spaced("answer", call.verb))
@@ -99,7 +104,7 @@ class Server {
       return
     }
     if (call.verb === "status") return respond({ type: "status", networkReady: state.isNetworkReady })
-    const context: Context = { ...this.#context, isCallerConnected: () => connection.isOpen }
+    const context: Context = { ...this.#context, isCallerWaiting: () => connection.isOpen && !cancelled.has(id) }
     process.fork(Effect.match(perform(context, call), {
       onSuccess: respond,
       onFailure: ({ reason }: CallFailed) => connection.send(

@@ -45,8 +45,11 @@ export interface Context {
   /** Creations that are being written to disk. Their names are reserved, but subscribers do not see them yet. */
   readonly creations: Map<string, ContainerState>
   readonly sandboxCreations: Map<string, SandboxStatus>
-  /** False once the caller has disconnected. An operation that has not begun by then is abandoned. */
-  readonly isCallerConnected: () => boolean
+  /**
+   * False once the caller has disconnected or its call has timed out, either of which ends the context of a gRPC call.
+   * An operation that has not begun by then is abandoned.
+   */
+  readonly isCallerWaiting: () => boolean
 }
 
 const persist = ({ records }: Context, record: Record): Effect.Effect<void, CallFailed> =>
@@ -67,7 +70,7 @@ const runSandbox = (context: Context, call: Extract<Call, { verb: "runSandbox" }
   const { podCIDR } = state.content
   const isTaken = sandboxesOf(context).some(({ attempt, pod }) => pod.uid === call.pod.uid && attempt === call.attempt)
   // A slow runtime may get to the call long after the pod is gone.
-  if (isTaken || podCIDR === undefined || !context.isCallerConnected()) return yield* refused
+  if (isTaken || podCIDR === undefined || !context.isCallerWaiting()) return yield* refused
   const id = context.draws.uuid("container-runtime/sandbox", `${call.pod.uid}/${call.attempt}`)
   const ip = freeIp(context, podCIDR)
   if (ip === undefined) return yield* refused
@@ -88,7 +91,7 @@ const runSandbox = (context: Context, call: Extract<Call, { verb: "runSandbox" }
 const stopSandbox = (context: Context, id: string) => Effect.gen(function*() {
   const sandbox = context.state.content.sandboxes.get(id)
   // If the old kubelet evicted the pod without reporting it, the new kubelet may be running it in this sandbox.
-  if (!context.isCallerConnected()) return yield* refused
+  if (!context.isCallerWaiting()) return yield* refused
   if (sandbox?.state !== "ready") return done
   context.exits.killAll(id)
   context.network.removeNamespace(id)
@@ -124,7 +127,7 @@ const createContainer = (context: Context, call: Extract<Call, { verb: "createCo
     const { args: _args, sandbox: sandboxId, verb: _verb, ...config } = call
     const sandbox = state.content.sandboxes.get(sandboxId)
     // If the caller is gone, the new kubelet may already have used this attempt number and removed that container.
-    if (sandbox?.state !== "ready" || !state.content.images.has(call.image) || !context.isCallerConnected()) {
+    if (sandbox?.state !== "ready" || !state.content.images.has(call.image) || !context.isCallerWaiting()) {
       return yield* refused
     }
     const { pod } = sandbox
@@ -178,7 +181,7 @@ const startContainer = (context: Context, id: string) => Effect.gen(function*() 
   // The container may have been started or removed during the write.
   const isStillStartable = content.containers.get(id) === created
     && content.sandboxes.get(created.sandbox)?.state === "ready"
-  if (!isStillStartable || !context.isCallerConnected()) return yield* refused
+  if (!isStillStartable || !context.isCallerWaiting()) return yield* refused
   const running = context.containers.prepare(created)
   const portConflict = begin(context, running)
   const started: ContainerState = {
