@@ -33,14 +33,17 @@ const waitsForImages = (history: History, deadlines: Deadlines, images: Images) 
   /** The pods whose image a user may have corrected, which only a retried sync finds. */
   const refused = new Set<string>()
   const waiting = new WatchedPods()
+  /** A sync keeps waiting for an image that the spec no longer has, because an update cancels no pull. */
+  const mayAwaitPull = ({ metadata: { uid }, spec: { nodeName = "" } }: Pod): boolean =>
+    images.pulledOn(nodeName) !== undefined && history.now.pods.versions(uid).some(({ object }) =>
+      object?.spec.nodeName === nodeName && !images.areReadyFor(object, history.at_ms))
   const check = (pod: Pod, backOffUntil_ms: number): void => {
     const { at_ms } = history
     const { metadata: { deletionTimestamp, finalizers = [], uid }, spec: { containers, nodeName = "" } } = pod
     if (!isServing(history, nodeName)) return deadlines.close(uid, "run", "remove")
     if (deletionTimestamp !== undefined) {
       deadlines.close(uid, "run")
-      const isBlocked = images.pulledOn(nodeName) !== undefined && !images.areReadyFor(pod, at_ms)
-      return finalizers.length > 0 || isBlocked ? deadlines.close(uid, "remove")
+      return finalizers.length > 0 || mayAwaitPull(pod) ? deadlines.close(uid, "remove")
         : deadlines.open(pod, "remove", "is terminating without containers but is not removed")
     }
     // Other properties cover the other reasons to wait.
@@ -52,8 +55,8 @@ const waitsForImages = (history: History, deadlines: Deadlines, images: Images) 
     const needingPull = containers.filter(({ image, imagePullPolicy }) =>
       imagePullPolicy === "Always" || !images.has(nodeName, image, at_ms))
     const isNever = ({ imagePullPolicy }: Container): boolean => imagePullPolicy === "Never"
-    const mustWait = images.pulledOn(nodeName) !== undefined || at_ms < backOffUntil_ms || needingPull.some(isNever)
-    if (needingPull.length > 0 && mustWait) return deadlines.close(uid, "run")
+    const mustWait = at_ms < backOffUntil_ms || needingPull.some(isNever)
+    if (mayAwaitPull(pod) || (needingPull.length > 0 && mustWait)) return deadlines.close(uid, "run")
     // With imagePullPolicy Never, only a retried sync finds the image.
     const needsRetry = containers.some(isNever) || refused.has(uid)
     deadlines.open(pod, "run", needingPull.length > 0 ? "waits for an image that is not being pulled"

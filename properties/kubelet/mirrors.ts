@@ -19,9 +19,13 @@ import {
 import { Waits } from "#properties/kubelet/waits.ts"
 import { isMirrorRefused } from "#properties/kubelet/refused-mirrors.ts"
 
+/** The API server stores no empty list (omitempty). */
+const withoutEmptyLists = (fields: object): object =>
+  Object.fromEntries(Object.entries(fields).filter(([, value]) => !Array.isArray(value) || value.length > 0))
+
 /** Omits volumeMounts, because the API server adds one for the service account token. */
 const plain = ({ containers, restartPolicy, terminationGracePeriodSeconds }: Pod["spec"]): object =>
-  ({ containers: containers.map(({ volumeMounts: _added, ...one }) => one), restartPolicy,
+  ({ containers: containers.map(({ volumeMounts: _added, ...one }) => withoutEmptyLists(one)), restartPolicy,
     terminationGracePeriodSeconds })
 
 const matchesManifest = always({

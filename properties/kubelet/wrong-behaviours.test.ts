@@ -57,3 +57,17 @@ it("a preemptor may be admitted beside its running victim only after one and a h
   expect(ifAdmittedAfter(45_000)).toBeUndefined()
   expect(ifAdmittedAfter(44_000)).toContain("fitsResources")
 })
+
+it("a mirror pod may lack an empty list of its manifest, but no other list", () => {
+  const { lines } = runOf(
+    {},
+    20_000,
+    [],
+    [{ ...manifest({ containers: [{ ...main, args: ["--port=9000"], env: [] }] }), at_ms: 5_000 }]
+  )
+  const withoutArgs = lines.map((line) =>
+    "object" in line.event ? JSON.parse(JSON.stringify(line).replace('["--port=9000"]', "[]")) : line
+  )
+  const monitors = new Monitors(properties.filter(({ id }) => id === "kubelet.mirror-pod-matches-manifest"))
+  expect(monitors.onEvent(withoutArgs)[0]?.message).toContain("expected it to match")
+})
