@@ -14,7 +14,7 @@ import { memory } from "#properties/container-runtime/memory.ts"
 import { order } from "#properties/container-runtime/order.ts"
 import { pullsByPolicy } from "#properties/container-runtime/pulls.ts"
 import type { History } from "#properties/framework/history.ts"
-import { request_ms, slow } from "#properties/framework/history/bounds.ts"
+import { request_ms } from "#properties/framework/history/bounds.ts"
 import {
   clockTolerance_ms, isPlain, isProbed, kubeletOf, machineOf, policyOf, prompt_ms, using
 } from "#properties/kubelet/facts.ts"
@@ -23,6 +23,7 @@ import { givesGracePeriod } from "#properties/kubelet/stops.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { type Run, Runs, type StartedRun } from "#properties/kubelet/runs.ts"
 import { always, satisfied, type LineOf, needing, type Property, sometimes } from "#properties/framework/property.ts"
+import { onMachine_ms } from "#properties/kubelet/waits/wait.ts"
 
 /** The runtime's record of the container is gone, and the kubelet exited before it had reported the exit. */
 const recordLost = { name: "record-lost" }
@@ -46,7 +47,8 @@ const hasLostRuntime = (history: History, { created, machine, podUid }: Run): bo
   const [terminating] = history.part(Kubelets).terminations(machine, podUid)
   if (terminating === undefined) return false
   const latency_ms = history.part(NodeFaults).latency_ms(machine, terminating.at_ms)
-  const timesOut = (delay_ms: number): boolean => slow(delay_ms) + latency_ms >= runtimeRequestTimeout_ms
+  const timesOut = (delay_ms: number): boolean =>
+    onMachine_ms(history, delay_ms) + latency_ms >= runtimeRequestTimeout_ms
   const pauses = history.processes.periods(created.actor, "paused")
     .filter(({ from_ms, to_ms }) => timesOut(to_ms - Math.max(from_ms, terminating.at_ms)))
   const outages = [...history.processes.periods(created.actor, "over"), ...pauses]

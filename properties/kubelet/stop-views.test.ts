@@ -69,4 +69,26 @@ describe("a late container stop", () => {
       "at least the timeout for the pod's grace period"
     )
   })
+  it("is exempt once more after a restart only if the new kubelet has found the failure again", () => {
+    const created: Given = [0, "container-runtime/n", { type: "container.created", podUid: "u", name: "c" }, "c1"]
+    const failed = (at_ms: number): Given => [
+      at_ms,
+      "kubelet/n",
+      { type: "probe.failed", id: "c1" },
+      "u/c/liveness",
+      "condemned"
+    ]
+    const restarted = [
+      ...deleted(created, failed(1_000)),
+      stopping(2_000, 2_000),
+      machine(2_500, "process.crashed"),
+      machine(3_000, "process.started")
+    ]
+    const lateStop = [terminating(5_000, 30, "deleted"), stopping(5_000, 2_000)]
+    const failedAgain = [...restarted, failed(5_000), ...lateStop]
+    const tooShort = "at least the timeout for the pod's grace period"
+    expect(broken(property, failedAgain)).toBeUndefined()
+    expect(broken(property, [...failedAgain, stopping(5_001, 2_000)])).toContain(tooShort)
+    expect(broken(property, [...restarted, ...lateStop])).toContain(tooShort)
+  })
 })

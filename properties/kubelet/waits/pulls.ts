@@ -10,7 +10,7 @@ import type { History } from "#properties/framework/history.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
 import { machineOf } from "#properties/kubelet/facts.ts"
 import { containerOf } from "#properties/kubelet/programs.ts"
-import { Runs } from "#properties/kubelet/runs.ts"
+import { type Run, Runs } from "#properties/kubelet/runs.ts"
 import { Timelines } from "#properties/kubelet/timelines.ts"
 import { kubeletStart_ms, type Wait } from "#properties/kubelet/waits/wait.ts"
 
@@ -76,18 +76,23 @@ export class Pulls {
     const machine = pod.spec.nodeName!
     const runs = this.#history.part(Runs).ofPod(pod.metadata.uid, name)
     const versions = this.#history.now.pods.versions(pod.metadata.uid)
-    // A sync keeps waiting for an image that the spec no longer has.
-    const images = new Set([image, ...versions.flatMap(({ object }) => containerOf(object, name)?.image ?? [])])
-    const arrived_ms = Math.max(...[...images].map((wanted) => this.#arrived_ms(machine, wanted)))
-    const between = (since_ms: number, until_ms: number): ReadonlyArray<Wait> =>
-      imagePullPolicy === "Always" || arrived_ms >= since_ms ? this.#lastPull(machine, since_ms, until_ms) : []
+    const images = [...versions.flatMap(({ object }) => containerOf(object, name)?.image ?? []), image]
+    const between = (previous: Run | undefined, since_ms: number, until_ms: number): ReadonlyArray<Wait> => {
+      // A sync keeps waiting for an image that the spec no longer has, but never returns to an older spec.
+      const oldest = previous === undefined ? 0 : Math.max(0, images.indexOf(previous.created.event.image))
+      const lacksImage = [...new Set(images.slice(oldest))].some(
+        (wanted) => this.#arrived_ms(machine, wanted) >= since_ms
+      )
+      return imagePullPolicy === "Always" || lacksImage ? this.#lastPull(machine, since_ms, until_ms) : []
+    }
 
     const first_ms = versions[0]?.at_ms ?? 0
-    const latest = runs.at(-1)
-    if (latest === undefined) return between(first_ms, Infinity)
-    const forLatest = between(runs.at(-2)?.exits[0]?.at_ms ?? first_ms, latest.created.at_ms)
+    const [previous, latest] = [runs.at(-2), runs.at(-1)]
+    if (latest === undefined) return between(undefined, first_ms, Infinity)
+    const forLatest = between(previous, previous?.exits[0]?.at_ms ?? first_ms, latest.created.at_ms)
     const isRunning = this.#history.containers.ofUid(latest.podUid).some(({ id }) => id === latest.id)
-    return isRunning ? forLatest : [...forLatest, ...between((latest.exits[0] ?? latest.created).at_ms, Infinity)]
+    if (isRunning) return forLatest
+    return [...forLatest, ...between(latest, (latest.exits[0] ?? latest.created).at_ms, Infinity)]
   }
 
   /** True if a container that may not be pulled can have found its image missing. */
