@@ -18,7 +18,7 @@ import { spaced } from "#model/objects/string-interning.ts"
 import { amount } from "#model/objects/quantity.ts"
 import { NodeVolumes } from "#impl/ports/storage.ts"
 import { NodeNetwork } from "#impl/ports/node-network.ts"
-import type { Answer, Call, KubeletFrame, RuntimeFrame, SandboxStatus } from "#impl/ports/runtime.ts"
+import type { Answer, KubeletFrame, RuntimeFrame, SandboxStatus } from "#impl/ports/runtime.ts"
 
 export interface Parts {
   /** Whether the sandbox is included in the snapshot for a new subscriber. */
@@ -70,7 +70,7 @@ class Server {
           case "cancel":
             cancelled.add(frame.id)
             return stops.get(frame.id)?.()
-          case "call": return this.#afterLatency(() => this.#call(connection, stops, cancelled, frame.id, frame.call))
+          case "call": return this.#afterLatency(() => this.#call(connection, stops, cancelled, frame))
         }
       },
       closed: () => {
@@ -87,7 +87,8 @@ class Server {
   }
 
   #call(
-    connection: Connection, stops: Map<number, () => void>, cancelled: ReadonlySet<number>, id: number, call: Call
+    connection: Connection, stops: Map<number, () => void>, cancelled: ReadonlySet<number>,
+    { call, deadline_ms = Infinity, id }: Extract<KubeletFrame, { type: "call" }>
   ): void {
     const { exits, process, state } = this.#context
     const respond = (answer: Answer) =>
@@ -104,7 +105,10 @@ class Server {
       return
     }
     if (call.verb === "status") return respond({ type: "status", networkReady: state.isNetworkReady })
-    const context: Context = { ...this.#context, isCallerWaiting: () => connection.isOpen && !cancelled.has(id) }
+    // A resumed runtime may continue a call before it reads the cancellation, so it checks the deadline itself.
+    const isCallerWaiting = (): boolean =>
+      connection.isOpen && !cancelled.has(id) && process.monotonic_ms() < deadline_ms
+    const context: Context = { ...this.#context, isCallerWaiting }
     process.fork(Effect.match(perform(context, call), {
       onSuccess: respond,
       onFailure: ({ reason }: CallFailed) => connection.send(

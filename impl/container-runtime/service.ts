@@ -6,6 +6,7 @@
  * containerd rolls it back.
  * Deviates: A container whose start fails stays created; containerd records an exit with code 128 and reason
  * StartError. Removing a running container is refused; containerd kills it first. A pull outlives its caller.
+ * Deviates: A start is atomic, so none takes effect after its call has timed out.
  * Source: containerd v2 internal/cri/server (sandbox_run.go, container_create.go, container_start.go).
  */
 import { Effect } from "effect"

@@ -180,7 +180,7 @@ export class RuntimeClient {
     })
     const timer = this.#process.after(timeout_ms, () => abort(timedOut))
     this.#pending.set(id, { cell, timer })
-    connection.send({ type: "call", id, call }, call.verb)
+    connection.send({ type: "call", id, call, deadline_ms: this.#process.monotonic_ms() + timeout_ms }, call.verb)
     return { answer: cell.await, cancel: () => abort(cancelled) }
   }
   call(call: Call): Effect.Effect<Answer, RuntimeFailed> {

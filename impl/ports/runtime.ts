@@ -88,7 +88,8 @@ export type Answer =
   | { readonly type: "done" }
 
 export type KubeletFrame =
-  | { readonly type: "call"; readonly id: number; readonly call: Call }
+  /** `deadline_ms`: when the call times out, on the machine's monotonic clock. Deviates: gRPC sends a duration. */
+  | { readonly type: "call"; readonly id: number; readonly call: Call; readonly deadline_ms?: number }
   | { readonly type: "cancel"; readonly id: number }
   /** Requests a full snapshot, followed by events. */
   | { readonly type: "subscribe" }
