@@ -55,13 +55,16 @@ export const probes = (program: Program): fc.Arbitrary<Partial<GivenContainer>> 
 
 type Lifecycle = NonNullable<GivenContainer["lifecycle"]>
 
+/** On the usual port of a server. It fails for a program that has another one, or none. */
+const request = { httpGet: { path: "/", port: 8080 } }
+
 /**
  * A preStop delay in which Services drop the pod. A sleep action is no longer than the shortest generated grace period.
  */
 const preStop = (on: Swarm): fc.Arbitrary<Lifecycle> => {
   const pauses = on.has("spec:graces") ? [1] : [1, 3, 10, 25]
   return fc.oneof(
-    fc.constant({}),
+    fc.constantFrom<Lifecycle>({}, {}, { preStop: request }),
     fc.constantFrom(...pauses).map((seconds) => ({ preStop: { sleep: { seconds } } })),
     fc.constantFrom("1", "5", "40").map((seconds) => ({ preStop: { exec: { command: ["sleep", seconds] } } }))
   )
@@ -69,7 +72,7 @@ const preStop = (on: Swarm): fc.Arbitrary<Lifecycle> => {
 /** The `get` hook fails if the program is not ready yet, which kills the container at every start. */
 const postStart: fc.Arbitrary<Lifecycle> = fc.constantFrom<Lifecycle>(
   {}, {}, {}, { postStart: { sleep: { seconds: 1 } } }, { postStart: { exec: { command: ["sleep", "3"] } } },
-  { postStart: { exec: { command: ["get", "/"] } } })
+  { postStart: { exec: { command: ["get", "/"] } } }, { postStart: request })
 
 export const hooks = (on: Swarm): fc.Arbitrary<Partial<GivenContainer>> => fc.tuple(preStop(on), postStart)
   .map(([end, start]) => ({ ...end, ...start }))

@@ -140,9 +140,6 @@ const notGenerated = {
     /^pods containers\.(env|\w+Probe|terminationMessage|volumeMounts)/,
     /^pods (volumes\.projected|enableServiceLinks|serviceAccount$)/,
     /^horizontalpodautoscalers metrics\.resource\.container$/
-  ],
-  "a hook that calls its program is generated as an exec command, which the checks time in the same way": [
-    /^pods containers\.lifecycle\.\w+\.httpGet$/
   ]
 }
 const isListed = (field: string): boolean =>
