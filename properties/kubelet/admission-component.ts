@@ -16,6 +16,8 @@ import type { Decision } from "#properties/framework/specification/component.ts"
 import type { NodeObserver } from "#properties/framework/specification/node-component.ts"
 import { waitingStaticPods } from "#properties/kubelet/waiting-static-pods.ts"
 import { killTimeout_ms } from "#model/kubelet/stops/grace-period.ts"
+import { Waits } from "#properties/kubelet/waits.ts"
+import { postponementsOf } from "#properties/kubelet/waits/wait.ts"
 
 /**
  * The resources that the node last reported, which always include its pods. A Node that a user recreated has none, or
@@ -100,7 +102,7 @@ const mostOthers = (history: History, kubelet: string, uid: string): ReadonlyArr
 }
 
 const viewOf = (history: History, kubelet: string, pod: Pod): View => {
-  const { shortages, shutdown, workers } = history.part(Kubelets).get(kubelet)
+  const { shortages, shutdown } = history.part(Kubelets).get(kubelet)
   return {
     pod,
     node: history.now.nodes.named(machineOf(kubelet)),
@@ -108,13 +110,10 @@ const viewOf = (history: History, kubelet: string, pod: Pod): View => {
     others: fewestOthers(history, kubelet, pod.metadata.uid),
     pressures: pressures.flatMap(([resource, type]) => (shortages[resource] ? type : [])),
     isShuttingDown: shutdown !== undefined,
-    isFreeingCapacity: isFreeingCapacity(workers.values())
+    // The account of waits postpones the decision instead, for as long as the runtime shows a reason.
+    isFreeingCapacity: false
   }
 }
-
-/** True while a pod is being terminated, for which a critical pod may be waiting. */
-const isFreeingCapacity = (workers: Iterable<Worker>): boolean =>
-  [...workers].some(({ evictions, state }) => state === "terminating" || (state === "syncing" && evictions.length > 0))
 
 /** The kubelet decides on the version that it observed first, which is finished only if its first list showed that. */
 const asFirstObserved = ({ informers, now }: History, kubelet: string, pod: Pod): Pod => {
@@ -220,6 +219,7 @@ const observer = (history: History): NodeObserver<View, Write> => {
       const pod = pods.get(uid)!
       return kubelets.worker(`kubelet/${pod.spec.nodeName}`, uid) === undefined ? pod : undefined
     },
+    waits: (pod) => postponementsOf(history.part(Waits).ofAdmission((pod as Pod).spec.nodeName!)),
     viewOf: (_, pod) => viewOf(history, `kubelet/${(pod as Pod).spec.nodeName}`, pod as Pod)
   }
 }

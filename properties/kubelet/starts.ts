@@ -62,8 +62,6 @@ class StartObserver {
   readonly #waits: Waits
   /** By kubelet and uid: the rejections and the terminations. Unlike those in the history, they outlast the worker. */
   readonly #endings = new ByActor<ReadonlyArray<Line>>()
-  /** The uids of the pods that have had a failed pull, and so may wait for its back-off. */
-  readonly #backedOff = new Set<string>()
 
   constructor(history: History) {
     this.#history = history
@@ -126,8 +124,8 @@ class StartObserver {
 
   readonly subjectsAt = (line: Line): ReadonlyArray<string> => {
     const { actor, entity, event } = line
-    if (event.type === "image.removed") return uidsOn(this.#history, machineOf(actor))
-    if (event.type === "containerStatus.pullFailed") this.#backedOff.add(podUidOf(entity))
+    if (event.type === "image.removed" || event.type === "image.pullFailed")
+      return uidsOn(this.#history, machineOf(actor))
     // The manifest of a static pod is back.
     if (event.type === "podWorker.started" && event.isStatic === true) this.#endings.take(actor, entity)
     if (event.type === "podWorker.terminating" || event.type === "podWorker.rejected") {
@@ -150,7 +148,6 @@ class StartObserver {
       endOf_ms(this.#waits.ofVolumes(pod)) === Infinity ||
       hasRefusedContainer(pod.spec) ||
       sidecarsOf(pod.spec).some((sidecar) => this.#mayBeUnstarted(pod, sidecar)) ||
-      this.#backedOff.has(pod.metadata.uid) ||
       this.#history.part(Pulls).mayLackImage(pod)
     )
   }
@@ -208,6 +205,7 @@ const starter = kubeletComponent<View, Write>(
       "shortage.evicted",
       "containerStatus.pullFailed",
       "volume.mounted",
+      "image.pullFailed",
       "image.removed"
     ],
     outputs: ["sandbox.created", "container.started"],

@@ -156,3 +156,24 @@ it("a superseded image that never arrived excuses nothing once its successor has
     endOf_ms(waits.ofWorker(history.now.pods.named(`default/${name}`)!)) > exited.at_ms
   expect([isBlocked("other-8"), isBlocked("p")]).toEqual([true, false])
 })
+
+it("a failed pull excuses no start once the container has its image", () => {
+  const p = podOf("missing/server:1", {}, ["--run-ms=10000"])
+  const events = runOf({ p }, 70_000, [], [newImage(15_000, "job:1")])
+  const restart = events("container.created")[1]!
+  const ifLateBy = (wait_ms: number): string | undefined =>
+    violation("kubelet.container-started-promptly", postponed(events.lines, restart, restart.at_ms + wait_ms))
+  expect(ifLateBy(0)).toBeUndefined()
+  expect(ifLateBy(60_000)).toContain("default/p")
+})
+
+it("a pod that stops slowly after its deletion does not excuse a late admission", () => {
+  const p = podOf("web:1", { terminationGracePeriodSeconds: 200 }, ["--stop-ms=3600000"])
+  const operations = [{ at_ms: 30_000, type: "pod.delete", name: "p" }, creation(35_000, "q", podOf("web:1"))]
+  const events = runOf({ p }, 40_000, [], operations)
+  const admitted = events("podWorker.started").at(-1)!
+  const ifLateBy = (wait_ms: number): string | undefined =>
+    violation("kubelet.admission-prompt", postponed(events.lines, admitted, admitted.at_ms + wait_ms))
+  expect(ifLateBy(2_000)).toBeUndefined()
+  expect(ifLateBy(60_000)).toContain("neither admitted nor rejected")
+})

@@ -26,6 +26,7 @@ import { failedStopWaits, preStopWaits, restartHookWaits, sigtermWaits } from "#
 import { endOf_ms, kubeletStart_ms, type Wait, onMachine_ms } from "#properties/kubelet/waits/wait.ts"
 import { mirrorKey } from "#model/objects/pod/static.ts"
 import { killTimeout_ms } from "#model/kubelet/stops/grace-period.ts"
+import { CriticalPods } from "#properties/kubelet/waits/critical-pods.ts"
 
 interface Preemption {
   readonly victim: string
@@ -55,6 +56,7 @@ export class Waits {
     this.#mounts = history.part(Mounts)
     this.#pulls = history.part(Pulls)
     this.#runs = history.part(Runs)
+    history.part(CriticalPods)
     history.part(NodeFaults)
     this.#preemptions = new Timelines(moment)
     this.#staticStopped_ms = new Timelines(moment)
@@ -157,6 +159,23 @@ export class Waits {
       })
   }
 
+  /** A critical pod may need the capacity of a pod that the kubelet is evicting already. */
+  #ofEvictions(node: string): ReadonlyArray<Wait> {
+    return this.#kubelets.workers(node).flatMap(({ evictions: [eviction], uid }) => {
+      return eviction === undefined
+        ? []
+        : { kind: "preemption", from_ms: eviction.at_ms, to_ms: this.#stoppable_ms(uid) }
+    })
+  }
+
+  /** The evictions during which a critical pod has waited for its admission, which keeps all later pods waiting. */
+  ofAdmission(node: string): ReadonlyArray<Wait> {
+    return this.#ofEvictions(node).map((wait) => {
+      const waited_ms = this.#history.part(CriticalPods).waitedUntil_ms(node, wait.from_ms)
+      return { ...wait, to_ms: Math.min(Math.max(wait.from_ms, wait.to_ms) + relistWait_ms, waited_ms) }
+    })
+  }
+
   /**
    * What a static pod waits for before it starts: the earlier pods of its name, and the pods that free capacity. A
    * kubelet stops a predecessor that it has not admitted only once it has listed its pods, which may take any time.
@@ -170,12 +189,7 @@ export class Waits {
     })
     const from_ms = this.#manifests.current.get(name)?.since.at_ms ?? 0
     const to_ms = Math.max(this.#staticStopped_ms.get(name) ?? -Infinity, ...ends_ms)
-    const evicted = this.#kubelets.workers(node).filter(({ evictions }) => evictions.length > 0)
-    return [
-      { kind: "predecessor", from_ms, to_ms },
-      ...evicted.map((worker): Wait => ({ kind: "preemption", from_ms, to_ms: this.#stoppable_ms(worker.uid) })),
-      ...this.ofNode(pod)
-    ]
+    return [{ kind: "predecessor", from_ms, to_ms }, ...this.#ofEvictions(node), ...this.ofNode(pod)]
   }
 
   /**

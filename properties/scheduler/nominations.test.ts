@@ -17,7 +17,7 @@ const nominatedBriefly = (isDeleted: boolean): string | undefined => {
     [2, "harness", { type: "phase.began", phase: "core" }]])
 }
 
-it("a preemptor loses its nomination at once only if it is deleted", () => {
+it("a preemptor may lose its nomination at once if it is deleted, but not if it is unchanged", () => {
   expect(nominatedBriefly(true)).toBeUndefined()
   expect(nominatedBriefly(false)).toContain("nominated no node")
 })

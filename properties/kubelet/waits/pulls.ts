@@ -16,6 +16,7 @@ import { kubeletStart_ms, type Wait } from "#properties/kubelet/waits/wait.ts"
 
 interface Pull extends Wait {
   readonly image: string
+  readonly hasFailed?: boolean
 }
 
 export class Pulls {
@@ -41,7 +42,7 @@ export class Pulls {
     }
     const index = pulls.findLastIndex((pull) => pull.image === image)
     if (index < 0) return
-    const ended = { ...pulls[index]!, to_ms: at_ms }
+    const ended = { ...pulls[index]!, to_ms: at_ms, hasFailed: event.type === "image.pullFailed" }
     this.#pulls.set(machine, pulls.with(index, ended))
     if (event.type === "image.pulled" && this.#arrived_ms(machine, image) === Infinity) {
       this.#arrivals.set(`${machine} ${image}`, ended)
@@ -95,12 +96,25 @@ export class Pulls {
     return [...forLatest, ...between(latest, (latest.exits[0] ?? latest.created).at_ms, Infinity)]
   }
 
-  /** True if a container that may not be pulled can have found its image missing. */
-  mayLackImage({ metadata, spec }: Pod): boolean {
-    const first_ms = this.#history.now.pods.first(metadata.uid)?.at_ms ?? 0
-    return containersOf(spec).some(
-      ({ image, imagePullPolicy }) => imagePullPolicy === "Never" && this.#arrived_ms(spec.nodeName!, image) >= first_ms
-    )
+  /** True if a pull of the image has failed since then, or the runtime could not answer one. */
+  #hasFailed(machine: string, image: string, since_ms: number): boolean {
+    const failures = (this.#pulls.get(machine) ?? []).filter((pull) => pull.image === image && pull.hasFailed === true)
+    const outages = this.#history.processes.periods(`container-runtime/${machine}`, "over")
+    return [...failures, ...outages].some(({ to_ms }) => to_ms >= since_ms)
+  }
+
+  /** True if a container that does not run can have found its image missing, and may not pull it or backs off. */
+  mayLackImage({ metadata: { uid }, spec }: Pod): boolean {
+    const machine = spec.nodeName!
+    const first_ms = this.#history.now.pods.first(uid)?.at_ms ?? 0
+    const running = this.#history.containers.ofUid(uid)
+    return containersOf(spec).some(({ image, imagePullPolicy, name }) => {
+      const latest = this.#history.part(Runs).ofPod(uid, name).at(-1)
+      if (running.some(({ id }) => id === latest?.id)) return false
+      const since_ms = latest?.created.at_ms ?? first_ms
+      const needsImage = imagePullPolicy === "Always" || this.#arrived_ms(machine, image) > since_ms
+      return needsImage && (imagePullPolicy === "Never" || this.#hasFailed(machine, image, since_ms))
+    })
   }
 
   /** The pulls during which a container of the pod lacked both a running instance and its image. */
