@@ -9,6 +9,9 @@ import type { Stored } from "#model/composition/requests.ts"
 import * as samples from "#model/composition/samples.ts"
 import { type RuleBounds, type RuleProperty, type RuleScope, withSymmetry } from "#model/composition/scope.ts"
 import type { Workload } from "#model/composition/workloads.ts"
+import { clusterScopes } from "#model/internal/guard-scopes/cluster.ts"
+import { placementScopes } from "#model/internal/guard-scopes/placement.ts"
+import { workloadScopes } from "#model/internal/guard-scopes/workloads.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Node } from "#model/objects/node.ts"
 
@@ -148,5 +151,8 @@ export const ruleScopes: ReadonlyArray<RuleScope> = [
   }),
   drain({ name: "drain", workload: web, nodes: twoNodes }, 2),
   rollout({ name: "service-rollout", workload: pair, nodes: twoNodes }, [samples.service]),
-  lostMachine({ name: "lost-machine", workload: web, nodes: threeNodes })
+  lostMachine({ name: "lost-machine", workload: web, nodes: threeNodes }),
+  ...workloadScopes,
+  ...placementScopes,
+  ...clusterScopes
 ]
