@@ -11,6 +11,7 @@ import type { Property } from "#properties/framework/property.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { isSource, type Need, needsOf } from "#properties/framework/required-events.ts"
 import { bestNodeIsChosen } from "#properties/scheduler/best-node.ts"
+import { outcomeProperties } from "#properties/outcome.ts"
 
 const internal: ReadonlySet<Need> =
   new Set<Need>(["clients", "elections", "informers", "queues", "scheduler", "controllers"])
@@ -27,7 +28,7 @@ export const isCheckable = (property: Property): boolean => isNodeAgent(prefixOf
 
 /** The properties that a run checks only for an external process. */
 export const externalOnly: ReadonlyArray<Property> = [...recordedOnly, ...operatorProperties, bestNodeIsChosen,
-  ...externalEtcd]
+  ...externalEtcd, ...outcomeProperties]
 
 /** etcd runs without the rest of the cluster. */
 const ofEtcd = [...byComponent["etcd"]!, ...byComponent["linearizability"]!, ...externalEtcd,

@@ -2,6 +2,7 @@
 import { Schema } from "effect"
 import { json } from "#model/events/json.ts"
 import { base } from "#model/events/operations/fields.ts"
+import { CaseOutcome } from "#model/events/operations/outcomes.ts"
 
 /** The outcome of a session in which the API server accepted an invalid request. */
 export const notRefused = "NotRefused"
@@ -29,8 +30,8 @@ export const sessionOperations = [
   /**
    * The session goes on after a request that fails. `topic` begins like the types of the operations on the same kind
    * of object, as in "job.failurePolicy". With `isStrict` it ends at a request that fails or cannot be sent, and
-   * that is its outcome.
+   * that is its result. A case of a suite has its id as `topic`, and states its `outcome`.
    */
   Schema.Struct({ ...base, type: Schema.tag("api.session"), topic: Schema.String, steps: Schema.Array(SessionStep),
-    isStrict: Schema.optionalKey(Schema.Boolean) })
+    isStrict: Schema.optionalKey(Schema.Boolean), outcome: Schema.optionalKey(CaseOutcome) })
 ] as const

@@ -6,7 +6,7 @@ import type { CaseCounts } from "#properties/harness/engine/check/cases.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { type Finding, findingOf } from "#properties/harness/engine/report/report.ts"
-import { defectsOf } from "#properties/known-defects.ts"
+import { knownDefects } from "#properties/known-defects.ts"
 
 /** One defect as it broke one property. */
 export interface ShownDefect {
@@ -32,7 +32,7 @@ export class ShownDefects {
 
   #add(index: number | undefined, counts: CaseCounts, isOfProgram: (defect: KnownDefect) => boolean): void {
     for (const [property, { exempted }] of Object.entries(counts)) {
-      for (const defect of defectsOf(property).filter(isOfProgram)) {
+      for (const defect of knownDefects.filter(isOfProgram)) {
         const added = exempted[defect.name] ?? 0
         if (added === 0) continue
         const key = `${property} ${defect.name}`

@@ -1,4 +1,5 @@
 /** The file of `check --without -f`: a scenario, a trace or a saved input. */
+import { parseAllDocuments } from "yaml"
 import type { Replaced } from "#model/events/replaceable.ts"
 import { runInputFor } from "#properties/harness/manifests/application/run-input.ts"
 import { withStandIns } from "#properties/harness/manifests/application/secrets.ts"
@@ -57,6 +58,10 @@ const scenarioRun = (file: string, { properties }: ComponentFlags): GivenRun => 
   return { file, input, scenario, unmodelled, mayShrink: false }
 }
 
+/** A scenario may contain manifests, in YAML or in JSON. */
+const isScenario = (text: string): boolean =>
+  parseAllDocuments(text).some((document) => document.has("steps") || document.has("manifests"))
+
 /** Undefined without -f. Throws BadInput. */
 export const readGivenRun = (flags: ComponentFlags, replaced: Replaced): GivenRun | undefined => {
   const [file, ...others] = flags.filename
@@ -68,6 +73,6 @@ export const readGivenRun = (flags: ComponentFlags, replaced: Replaced): GivenRu
   const kind = fileKindOf(readText(file))
   if (storedKinds.includes(kind)) return storedRun(file, replaced)
   if (replaced === "etcd") throw new BadInput({ message: "with --without etcd, -f takes a trace or a saved input" })
-  if (kind !== "manifest" || /^(?:steps|manifests):/m.test(readText(file))) return scenarioRun(file, flags)
+  if (kind !== "manifest" || isScenario(readText(file))) return scenarioRun(file, flags)
   throw new BadInput({ message: `${file} has manifests; with --without, -f takes a scenario that names them` })
 }

@@ -17,8 +17,8 @@ import type { Reached } from "#properties/harness/component/player.ts"
 import { indexAt, type Shard } from "#properties/harness/engine/mode/shard.ts"
 import type { Case } from "#properties/harness/engine/suite/case.ts"
 import { variedInput } from "#properties/harness/engine/suite/variation.ts"
-import { Struct } from "effect"
 import { areasOf } from "#properties/harness/engine/generators/component-runs.ts"
+import { withoutOutcomes } from "#properties/harness/engine/suite/input.ts"
 
 export type Origin = "generated" | "corpus" | "variation"
 
@@ -113,7 +113,7 @@ export class Inputs {
 
   /** Keeps a run of the suite for variations, if it has reached something new. Call it before the first choice. */
   addSuiteRun({ input, reached }: Pick<Finished, "input" | "reached">): void {
-    this.#kept.add("cases of the suite", Struct.omit(input, ["isSuite"]), reached)
+    this.#kept.add("cases of the suite", withoutOutcomes(input), reached)
   }
 
   /** Saves what the last runs reached. */

@@ -28,13 +28,7 @@ import type { Property } from "#properties/framework/property.ts"
 import { externalOnly } from "#properties/replaced.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import type { SuiteOutcome } from "#properties/harness/component/suite-campaign.ts"
-import {
-  caseRows,
-  skippedRemark,
-  stallFacts,
-  suiteFacts,
-  suiteUndecided
-} from "#properties/harness/component/suite-report.ts"
+import { caseRows, skippedRemark, suiteFacts, suiteUndecided } from "#properties/harness/component/suite-report.ts"
 
 export interface Checked {
   readonly plan: Plan
@@ -199,7 +193,6 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
     undecided: [...undecidedOf(checked, context), ...notCompared(checked), ...changesUndecided(coverage), ...undecided],
     facts: [
       ...factsOf(checked, runs, suiteFacts(suite, checked.suite.wall_ms, context.isVerbose)),
-      ...stallFacts(checked.suite),
       ...facts,
       ...(coverage === undefined ? [] : codeFacts(coverage, tally, context.isVerbose))
     ],

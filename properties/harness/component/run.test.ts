@@ -1,5 +1,5 @@
 /** `check --without` with small scripts in place of a component. */
-import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { setTimeout } from "node:timers/promises"
 import { expect, it, onTestFinished } from "vitest"
@@ -9,6 +9,7 @@ import { checkComponent } from "#properties/harness/component/run.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { jsonOf } from "#properties/harness/engine/report/json.ts"
 import { concluded, contextFor } from "#properties/testing/reports.ts"
+import { readGivenRun } from "#properties/harness/component/given.ts"
 
 const directory = () => {
   const out = newDirectory()
@@ -57,4 +58,11 @@ it("an interrupted run ends its process, is inconclusive, and replays with the p
   expect(() => process.kill(Number(readFileSync(pidFile, "utf8")), 0)).toThrow("ESRCH")
   expect(readFileSync(run.trace, "utf8")).toContain('"event":{"type":"operator.logged","text":"starting",')
   expect((await inProcess("replay", run.trace)).stdout).toContain("byte for byte")
+})
+
+it("-f takes a scenario in JSON that contains a manifest", () => {
+  const file = join(directory(), "scenario.json")
+  const manifest = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" } }
+  writeFileSync(file, JSON.stringify({ steps: [{ apply: manifest }] }))
+  expect(readGivenRun({ filename: [file] }, "job-controller").scenario.steps).not.toEqual([])
 })

@@ -2,7 +2,7 @@
 import { setTimeout } from "node:timers/promises"
 import { expect, it } from "vitest"
 import { SuiteCampaign } from "#properties/harness/component/suite-campaign.ts"
-import { stallFacts, suiteUndecided } from "#properties/harness/component/suite-report.ts"
+import { suiteUndecided } from "#properties/harness/component/suite-report.ts"
 import { Tally } from "#properties/harness/component/tally.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { casesOf } from "#properties/harness/engine/suite.ts"
@@ -74,27 +74,22 @@ it("a violation after a stall of the host counts only if it recurs without one",
   expect(suiteUndecided(await after())).toEqual([expect.stringContaining("the host was too busy")])
 })
 
-it("a run in which a stall may hide a wrong write is repeated once, and a second stall is reported", async () => {
-  const stalled = { ...held, staleUntil_ms: 19_000 }
+it("a case passes only in a run without a stall, and is inconclusive on a host that always stalls", async () => {
+  const stalled = { ...held, hasStalled: true, staleUntil_ms: 19_000 }
   const violated = { ...held, violations: [violationOf(together[0])] }
-  const after = async (...outcomes) => {
-    const outcome = await playSuite([together[0]], async () => outcomes.shift())
-    return [...outcome.statuses, ...stallFacts(outcome).map(([, summary]) => summary)]
-  }
-  expect(await after(stalled, violated)).toEqual(["failed"])
-  expect(await after(stalled, held)).toEqual(["passed"])
-  expect(await after(stalled, stalled)).toEqual(["passed", expect.stringContaining("1 case passed while")])
-  expect(await after({ ...held, staleUntil_ms: 13_000 })).toEqual(["passed"])
+  const after = async (...outcomes) => playSuite([together[0]], async () => outcomes.shift() ?? stalled)
+  expect((await after(stalled, violated)).statuses).toEqual(["failed"])
+  expect((await after(stalled, held)).statuses).toEqual(["passed"])
+  expect(suiteUndecided(await after())).toEqual([expect.stringContaining("the host was too busy")])
 })
 
-it("only four runs are repeated on a host that always stalls", async () => {
-  const cases = all.slice(0, 6).map((one) => ({ ...one, isAlone: true }))
-  let runs = 0
-  const { passedInStalls } = await playSuite(cases, async () => {
-    runs++
+it("after a stall during the program's start, the cases begin once it can hide no wrong write", async () => {
+  const lengths_ms = []
+  const { statuses } = await playSuite([together[0]], async ({ source }) => {
+    lengths_ms.push(source.safety_ms)
     return { ...held, staleUntil_ms: 19_000 }
   })
-  expect([runs, passedInStalls]).toEqual([10, 6])
+  expect([statuses, lengths_ms]).toEqual([["passed"], [lengths_ms[0], lengths_ms[0] + 5_000]])
 })
 
 it("the cases begin later for a program that is slow to start", async () => {

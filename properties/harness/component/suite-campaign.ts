@@ -21,10 +21,9 @@ import { externalStart_ms } from "#properties/framework/history/bounds.ts"
 const realTimeWidth = 24
 /** A run is repeated this often if the host stalled during it. */
 const repeats_max = 3
-/** ASSUMED: if more runs than this stall, the host stays busy, and their repeats would stall too. */
-const rechecks_max = 4
 /** ASSUMED: a program that opens its first watch later than this after the first step misses the situation. */
 const lateStart_max_ms = 3_000
+const tooBusy = "the host was too busy for real time; lower --jobs, or use another host"
 
 interface Turn {
   readonly cases: ReadonlyArray<Case>
@@ -38,17 +37,12 @@ export interface SuiteOutcome {
   readonly results: ReadonlyMap<Case, CaseResult>
   /** The runs without a violation, from which a campaign may go on. */
   readonly passed: ReadonlyArray<Outcome>
-  /** The number of cases that passed only in runs in which a stall of the host may have hidden a wrong write. */
-  readonly passedInStalls: number
   /** True if several processes of the program have run at the same time. */
   readonly wasSideBySide: boolean
   readonly wall_ms: number
 }
 
 const skipped = (reason: string, isOpen: boolean): CaseResult => ({ status: "skipped", reason, isOpen })
-
-/** After a stall of the host, the checks allow a write that was right before the case's objects existed. */
-const mayHideWrongWrite = ({ staleUntil_ms }: Outcome, delay_ms: number): boolean => staleUntil_ms > start_ms + delay_ms
 
 export class SuiteCampaign {
   readonly #plan: Plan
@@ -57,6 +51,7 @@ export class SuiteCampaign {
   readonly #tally: Tally
   readonly #failedFast: AbortController
   readonly #runs: SideBySide<Turn>
+  readonly #firstWidth: number
   readonly #cases: ReadonlySet<Case>
   readonly #results = new Map<Case, CaseResult>()
   readonly #announced = new Set<Case>()
@@ -65,8 +60,6 @@ export class SuiteCampaign {
   #hasWorked = false
   /** How much later the cases begin, for a program that is slow to start. */
   #delay_ms = 0
-  #passedInStalls = 0
-  #rechecks = 0
 
   constructor(plan: Plan, { context, failedFast, play, tally }: Session) {
     const { cast, flags, shard, suite } = plan
@@ -75,6 +68,7 @@ export class SuiteCampaign {
       .filter((_, index) => index % shard.count === shard.index - 1)
     const isReal = cast.clock === "real"
     this.#runs = new SideBySide(turns, isReal ? (flags.jobs ?? realTimeWidth) : plan.jobs, isReal)
+    this.#firstWidth = this.#runs.width
     this.#cases = new Set(turns.flatMap(({ cases }) => cases))
     this.#plan = plan
     this.#play = play
@@ -97,7 +91,6 @@ export class SuiteCampaign {
     return {
       results: new Map(ofShard.map((one) => [one, this.#results.get(one) ?? unplayed])),
       passed: [...this.#passed.keys()].toSorted().map((name) => this.#passed.get(name)!),
-      passedInStalls: this.#passedInStalls,
       wasSideBySide: this.#hasWorked && this.#runs.width > 1,
       wall_ms: Math.round(performance.now() - started_ms)
     }
@@ -139,9 +132,6 @@ export class SuiteCampaign {
     this.#hasWorked = true
     const isRepeated = !outcome.isInterrupted && this.#repeatsIfDisturbed(turn, outcome, delay_ms)
     const hasFailure = !isRepeated && (await this.#judge(turn, outcome, signal))
-    if (mayHideWrongWrite(outcome, delay_ms)) {
-      this.#passedInStalls += turn.cases.filter((one) => this.#results.get(one)?.status === "passed").length
-    }
     for (const file of hasFailure ? [] : [outcome.trace, outcome.log])
       if (file !== undefined) rmSync(file, { force: true })
     this.#showProgress()
@@ -163,29 +153,23 @@ export class SuiteCampaign {
   }
 
   /**
-   * A stall of the host may cause a violation or a refused step. It hides no missed work, because the run waits for
-   * that. A run also says nothing if its cases began without the program.
+   * A stall of the host may cause a violation, and may hide one. Before the program's first watch it can only hide one.
+   * A run also says nothing if its cases began without the program.
    */
   #repeatsIfDisturbed(turn: Turn, outcome: Outcome, delay_ms: number): boolean {
     if (this.#plan.cast.clock === "virtual") return false
-    const { hasStalled, progress, started_ms = Infinity, undecided, violations } = outcome
-    const problems = [...violations, ...undecided, ...Object.keys(progress.refusals)]
+    const { hasStalled, staleUntil_ms, started_ms = Infinity, violations } = outcome
     const isLate = started_ms - start_ms > delay_ms + lateStart_max_ms
-    if (!isLate && !(hasStalled && problems.length > 0)) return this.#rechecksIfLenient(turn, outcome, delay_ms)
-    if (hasStalled) this.#runs.width = Math.ceil(this.#runs.width / 2)
-    if (isLate) this.#delay_ms = Math.max(this.#delay_ms, Math.min(started_ms - start_ms, externalStart_ms))
-    if (turn.repeats < repeats_max) this.#runs.queue.push({ ...turn, repeats: turn.repeats + 1 })
-    else for (const one of turn.cases) this.#results.set(one, skipped("the host was too busy for real time", true))
-    return true
-  }
+    const hasFailed = violations.some((broken) => this.#isCounted(broken))
+    const mayHideWrongWrite = staleUntil_ms > start_ms + delay_ms && !hasFailed
+    if (!isLate && !hasStalled && !mayHideWrongWrite) return false
 
-  /** Repeats a run once if a stall may have hidden a wrong write. The report counts the cases that stay in doubt. */
-  #rechecksIfLenient(turn: Turn, outcome: Outcome, delay_ms: number): boolean {
-    const hasFailed = outcome.violations.some((broken) => this.#isCounted(broken))
-    if (hasFailed || !mayHideWrongWrite(outcome, delay_ms)) return false
-    if (turn.repeats > 0 || this.#rechecks >= rechecks_max) return false
-    this.#rechecks++
-    this.#runs.queue.push({ ...turn, repeats: 1 })
+    const repeats = turn.repeats + 1
+    if (hasStalled) this.#runs.width = Math.min(this.#runs.width, Math.ceil(this.#firstWidth / 2 ** repeats))
+    const ready_ms = Math.max(isLate ? started_ms : 0, hasStalled || !mayHideWrongWrite ? 0 : staleUntil_ms)
+    this.#delay_ms = Math.max(this.#delay_ms, Math.min(ready_ms - start_ms, externalStart_ms))
+    if (repeats <= repeats_max) this.#runs.queue.push({ ...turn, repeats })
+    else for (const one of turn.cases) this.#results.set(one, skipped(tooBusy, true))
     return true
   }
 

@@ -4,7 +4,7 @@ import type { ComponentFlags } from "#properties/harness/component/flags.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { areasOf } from "#properties/harness/engine/generators/component-runs.ts"
 import type { FocusArea } from "#properties/harness/engine/generators/focus-areas.ts"
-import { casesOf } from "#properties/harness/engine/suite.ts"
+import { casesOf, currentId } from "#properties/harness/engine/suite.ts"
 import type { Case } from "#properties/harness/engine/suite/case.ts"
 
 export interface SuiteChoice {
@@ -40,7 +40,8 @@ const whyLeftOut = (one: Case, flags: ComponentFlags, all: ReadonlyArray<Case>):
 }
 
 /** Throws BadInput. */
-export const chooseCases = (flags: ComponentFlags, replaced: Replaced): SuiteChoice => {
+export const chooseCases = (given: ComponentFlags, replaced: Replaced): SuiteChoice => {
+  const flags = { ...given, case: given.case.map(currentId) }
   const playsSuite = flags.examples && flags.filename.length === 0
   if (!playsSuite && flags.case.length + flags.skipGroup.length > 0) {
     throw new BadInput({ message: "--case and --skip-group choose from the suite, which -f and --no-examples omit" })

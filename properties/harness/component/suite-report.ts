@@ -63,12 +63,6 @@ export const suiteFacts = (rows: ReadonlyArray<CaseRow>, wall_ms: number, isVerb
   return [["Suite", summary, ...(isVerbose ? rows.map(lineOf) : shortList(rows))]]
 }
 
-export const stallFacts = ({ passedInStalls }: SuiteOutcome): ReadonlyArray<Fact> => {
-  if (passedInStalls === 0) return []
-  const summary = `${plural(passedInStalls, "case")} passed while the host stalled, which may hide a wrong write`
-  return [["Stalls", summary, "lower --jobs, or use a host that is less busy"]]
-}
-
 /** What stands beside "held". Undefined if no case was skipped. */
 export const skippedRemark = (rows: ReadonlyArray<CaseRow>, groups: ReadonlyArray<string>): string | undefined => {
   const { length } = withStatus(rows, "skipped")

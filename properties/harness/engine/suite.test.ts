@@ -1,8 +1,12 @@
+import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { casesIn, casesOf, suites } from "#properties/harness/engine/suite.ts"
+import { casesIn, casesOf, currentId, suites } from "#properties/harness/engine/suite.ts"
 import { inputOf } from "#properties/harness/engine/suite/input.ts"
 import { judgeRun, noProgress } from "#properties/harness/engine/suite/results.ts"
 import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
+import { builtInResources } from "#model/kinds/catalogue.ts"
+import { knownDefects } from "#properties/known-defects.ts"
+import { factSources } from "#properties/outcome/claims.ts"
 
 const all = suites.flatMap(casesIn)
 const ofSlices = casesOf("endpointslice-controller")
@@ -11,6 +15,21 @@ const [first, second, third] = ofSlices
 it("each case has an id of its own, with which no other id begins", () => {
   const ids = all.map(({ id }) => id).toSorted()
   expect(ids.filter((id, index) => ids[index + 1]?.startsWith(id))).toEqual([])
+})
+
+it("each released id selects a case", () => {
+  const released = readFileSync("traces/fixtures/releases/7246c98d/case-ids.txt", "utf8").trim().split(/\s/)
+  const ids = new Set(all.map(({ id }) => id))
+  expect(released.filter((id) => !ids.has(currentId(id)))).toEqual([])
+})
+
+it("an outcome names only resources and known defects that exist", () => {
+  const counts = all.flatMap(({ ends = [], timeline = [] }) => [...ends, ...timeline.flatMap((claim) => claim.counts)])
+  const resources = new Set([...builtInResources, ...factSources.flatMap((source) => source.resources)])
+  const defects = new Set([undefined, ...knownDefects.map(({ name }) => name)])
+  expect(counts.filter(({ knownDefect, resource }) => !resources.has(resource) || !defects.has(knownDefect))).toEqual(
+    []
+  )
 })
 
 it("the controller manager has the cases of its controllers, and etcd has none", () => {

@@ -92,3 +92,8 @@ export const casesOf = (replaced: Replaced): ReadonlyArray<Case> => {
   const parts = componentsIn(replaced).flatMap(partsOf)
   return suites.filter(({ component }) => parts.includes(component)).flatMap(casesIn)
 }
+
+const retired = new Map(suites.flatMap((suite) => Object.entries(suite.retired ?? {})))
+
+/** The id of a case that is gone selects the case that covers it. */
+export const currentId = (id: string): string => retired.get(id) ?? id

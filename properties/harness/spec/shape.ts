@@ -2,7 +2,9 @@
  * The specification as plain JSON data. Each chart, event, limit, property and invariant is listed once, and the others
  * refer to it by its `name`, `type`, `id` or `number`. Text is plain, except that backticks enclose code. A number that
  * JSON cannot hold is the string "Infinity" or "-Infinity".
- */import type { FieldRowSpec } from "#properties/harness/spec/fields.ts"
+ */
+import type { Count, TimedClaim } from "#model/events/operations/outcomes.ts"
+import type { FieldRowSpec } from "#properties/harness/spec/fields.ts"
 
 export type Json = null | boolean | number | string | ReadonlyArray<Json> | { readonly [key: string]: Json }
 export type JsonObject = { readonly [key: string]: Json }
@@ -46,8 +48,20 @@ export interface CaseSpec {
   readonly operations: ReadonlyArray<JsonObject>
   /** Some of the writes that the component makes. */
   readonly writes: ReadonlyArray<{ readonly verb: string; readonly resource: string; readonly does: string }>
-  /** The end state with Plimsoll's own component: how many objects of a resource have these fields. */
-  readonly ends: ReadonlyArray<{ readonly resource: string; readonly count: number; readonly having?: JsonObject }>
+  /** The topology of its run. */
+  readonly cluster: JsonObject
+  /** Further machines, which only this case uses. */
+  readonly workers: ReadonlyArray<JsonObject>
+  /** True if it needs a cluster of its own. */
+  readonly isAlone: boolean
+  /** For how long after the last step the component is observed, even if no work is due. */
+  readonly lasts_ms: number
+  /** True if a correct implementation may do nothing after the change. */
+  readonly needsNoWork: boolean
+  /** The state in which every correct implementation ends. */
+  readonly ends: ReadonlyArray<Count>
+  /** What must and must not have happened by when. */
+  readonly timeline: ReadonlyArray<TimedClaim>
 }
 
 /** The opening comment of a model file. A label that the comment lacks is "". */

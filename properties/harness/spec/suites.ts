@@ -1,12 +1,14 @@
 /** The cases of the components' suites as data. */
+import { Struct } from "effect"
 import { specifiedName } from "#model/controllers/names.ts"
 import { casesIn, suites } from "#properties/harness/engine/suite.ts"
 import { type Case, caseId } from "#properties/harness/engine/suite/case.ts"
-import { stepsOf } from "#properties/harness/engine/suite/input.ts"
+import { stepsOf, topologyOf, usualLength_ms } from "#properties/harness/engine/suite/input.ts"
 import type { CaseSpec } from "#properties/harness/spec/shape.ts"
 
 const caseSpec = (suiteCase: Case): CaseSpec => {
   const { change_ms, ends = [], faults = [], given, group, id, name, operations = [], writes = [] } = suiteCase
+  const { isAlone = false, lasts_ms = usualLength_ms, needsNoWork = false, timeline = [], workers = [] } = suiteCase
   const steps = stepsOf(suiteCase)
   const parts = {
     given: steps.slice(0, given.length),
@@ -14,7 +16,13 @@ const caseSpec = (suiteCase: Case): CaseSpec => {
     faults,
     operations,
     writes,
-    ends
+    cluster: Struct.omit(topologyOf([{ ...suiteCase, workers: [] }]), ["resources"]),
+    workers,
+    isAlone,
+    lasts_ms,
+    needsNoWork,
+    ends,
+    timeline
   }
   return { id, name, group, change_ms, ...JSON.parse(JSON.stringify(parts).replaceAll(caseId, id)) } as CaseSpec
 }

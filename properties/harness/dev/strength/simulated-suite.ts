@@ -14,10 +14,14 @@ import {
   type PlayedRun
 } from "#properties/harness/engine/suite/results.ts"
 import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
+import { outcomeProperties } from "#properties/outcome.ts"
 
 /** The checks of `check --without`. A node's component is judged by its own events, as its adapter is. */
 export const checksFromOutside = (component: Replaceable): Options => {
-  if (isNodeAgent(component) || component === "cloud-controller-manager") return judging(undefined, {}).options
+  if (isNodeAgent(component) || component === "cloud-controller-manager") {
+    const { options } = judging(undefined, {})
+    return { ...options, properties: [...options.properties, ...outcomeProperties] }
+  }
   const process: Component = component === "scheduler" ? component : "controller-manager"
   return outsideChecks(process)
 }

@@ -51,15 +51,26 @@ const inController = <R>(run: Effect.Effect<never, never, R>, switches: Switches
 const isPartOf = (component: Replaceable, process: string, controller: string): boolean =>
   process === component ? controller !== "node-group-controller" : controller === component
 
-const withSwitches = (component: Replaceable, switches: Switches): Parts => ({
+const inComponent = (
+  component: Replaceable,
+  changeProcess: (program: Program) => Program,
+  changeController: <R>(run: Effect.Effect<never, never, R>) => Effect.Effect<never, never, R>
+): Parts => ({
   program: (name, program) => {
     const process = name.split("/")[0]!
-    if (!process.endsWith("controller-manager")) return process === component ? inProcess(program, switches) : program
+    if (!process.endsWith("controller-manager")) return process === component ? changeProcess(program) : program
     return Effect.provideService(program, SharedParts, {
-      runOf: (controller, run) => (isPartOf(component, process, controller) ? inController(run, switches) : run)
+      runOf: (controller, run) => (isPartOf(component, process, controller) ? changeController(run) : run)
     })
   }
 })
+
+const withSwitches = (component: Replaceable, switches: Switches): Parts =>
+  inComponent(
+    component,
+    (program) => inProcess(program, switches),
+    (run) => inController(run, switches)
+  )
 
 /** The parts of a cluster in which the component has the defect. */
 export const withGenericDefect = (component: Replaceable, planted: GenericDefect): Parts =>
@@ -86,3 +97,10 @@ export const countingOccasions = (component: Replaceable, found: Map<string, Occ
       return false
     }
   })
+
+/** The parts of a cluster in which the component sends its requests through another client. */
+export const withClient = (component: Replaceable, wrap: (client: Client["Service"]) => Client["Service"]): Parts => {
+  const withWrapped = <R>(run: Effect.Effect<never, never, R>): Effect.Effect<never, never, R> =>
+    Effect.withFiber(({ context }) => Effect.provideService(run, Client, wrap(Context.getUnsafe(context, Client))))
+  return inComponent(component, (program) => Effect.provideService(program, ClientOverride, wrap), withWrapped)
+}

@@ -1,9 +1,10 @@
-/** A case of a component's suite: one situation, named by a sentence. The component's properties judge it. */
+/** A case of a component's suite: one situation, named by a sentence, and its outcome. */
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import type { Replaceable } from "#model/events/replaceable.ts"
 import type { Topology, Worker } from "#properties/harness/engine/generators/run-input.ts"
 import type { Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
+import type { Count, TimedClaim } from "#model/events/operations/outcomes.ts"
 
 /**
  * In any string of a step this stands for the case's id, which is also the name of its namespace. The name of a
@@ -48,16 +49,15 @@ export interface Situation {
   readonly workers?: ReadonlyArray<Worker>
   /** True if it would disturb other cases, or they would disturb it. */
   readonly isAlone?: boolean
-  /** The end state on the simulator, by which a test shows that the case has the situation that its name claims. */
+  /** The state in which every correct implementation ends. It must stay true, because a shared run may go on. */
   readonly ends?: ReadonlyArray<EndState>
+  /** What must and must not have happened by when. */
+  readonly timeline?: ReadonlyArray<TimedClaim>
+  /** True if a correct implementation may do nothing after the change. The outcome says what it must not do. */
+  readonly needsNoWork?: boolean
 }
 
-/** The number of a resource's objects in the case that have these fields. A list matches if it has each given item. */
-export interface EndState {
-  readonly resource: string
-  readonly count: number
-  readonly having?: object
-}
+export type EndState = Count
 
 export interface Suite {
   readonly component: Replaceable
@@ -70,6 +70,8 @@ export interface Suite {
   readonly cluster?: Partial<Topology>
   /** The time from `given` to the change, if it is not the usual one. */
   readonly settle_ms?: number
+  /** By the id of a released case that is gone: the id of the case that covers it. */
+  readonly retired?: Readonly<Record<string, string>>
   /** By the name of a group. */
   readonly groups: Readonly<Record<string, ReadonlyArray<Situation>>>
 }

@@ -8,6 +8,7 @@ import {
   type Write
 } from "#properties/harness/engine/suite/case.ts"
 import { held_ms, heldWatch, lead_ms, missedByWatch } from "#properties/harness/engine/suite/watch-faults.ts"
+import { withoutDeadlines } from "#properties/harness/engine/suite/outcomes.ts"
 
 const touchedAfter_ms = 2_000
 /** ASSUMED: the write has been committed, and a sync has not sent many more. */
@@ -15,6 +16,8 @@ const crashAfter_ms = 10
 const restart_ms = 500
 const downtime_ms = 2_000
 const rest_ms = 30_000
+/** A work queue has tried a key 15 times by then. */
+const longFailure_ms = 120_000
 
 interface Target {
   readonly resource: string
@@ -66,7 +69,7 @@ const withSecondSync = (suite: Suite, situation: Situation): Situation | undefin
 }
 
 /** The groups of the derived cases. */
-type Family = "failed-writes" | "restarts" | "stale-caches" | "expired-watches" | "at-rest"
+type Family = "failed-writes" | "long-failures" | "restarts" | "stale-caches" | "expired-watches" | "at-rest"
 type Derived = Situation & { readonly family: Family }
 
 const casesOfWrite = (suite: Suite, situation: Situation, write: Write): ReadonlyArray<Derived> => {
@@ -80,6 +83,12 @@ const casesOfWrite = (suite: Suite, situation: Situation, write: Write): Readonl
   const cases: Array<Derived> = [
     failed(`The request that ${does} fails once with status 500`, failing(suite, write, "error")),
     failed(`The request that ${does} takes effect, but its response is lost`, failing(suite, write, "timeout")),
+    {
+      ...situation,
+      family: "long-failures",
+      name: `The request that ${does} fails for two minutes`,
+      faults: failing(suite, write, "error", longFailure_ms)
+    },
     {
       ...situation,
       family: "restarts",
@@ -130,7 +139,8 @@ export const derivedCases = (suite: Suite): ReadonlyArray<Derived & { readonly f
       const ofWrites = situation.writes?.flatMap((write) => casesOfWrite(suite, situation, write)) ?? []
       const misses = feature === "watches" ? [withExpiredWatch, whileDown] : []
       const missed = misses.flatMap((family) => family(suite, situation))
-      // A fault may change the number of objects that the component makes.
-      return [...ofWrites, ...missed, ...atRest(situation)].map(({ ends: _, ...derived }) => ({ ...derived, feature }))
+      const timeline = withoutDeadlines(situation.timeline ?? [])
+      const delayed = [...ofWrites, ...missed].map((derived) => ({ ...derived, timeline }))
+      return [...delayed, ...atRest(situation)].map((derived) => ({ ...derived, feature }))
     })
   )

@@ -9,13 +9,14 @@ import { namespace as usual } from "#properties/harness/engine/generators/operat
 import { decodeRunInput, type RunInput, type Topology } from "#properties/harness/engine/generators/run-input.ts"
 import { create, named, type Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
 import { type Case, type CaseFault, caseId } from "#properties/harness/engine/suite/case.ts"
+import type { CaseOutcome } from "#model/events/operations/outcomes.ts"
 
 /** The namespaces exist before a process in real time starts, and have their ServiceAccounts when the cases begin. */
 const namespaces_ms = 4_000
 /** The cluster has booted after 10 s, and a process gets 4 s to start. */
 export const start_ms = 14_000
 /** ASSUMED: a wrong write that answers the last step has been made by then. */
-const usualLength_ms = 3_000
+export const usualLength_ms = 3_000
 /** Longer than any deadline that a case opens. A run ends as soon as nothing is due. */
 const healed_ms = 900_000
 /** A case's operations and faults have ids from its position times this. */
@@ -60,12 +61,14 @@ export const changeOf_ms = ({ given, when }: Pick<Case, "given" | "when">, settl
 
 /** The time from the first step until the case only waits for work that is due. */
 export const lengthOf_ms = (one: Case): number => {
-  const { change_ms, faults = [], lasts_ms = usualLength_ms, operations = [] } = one
+  const { change_ms, faults = [], lasts_ms = usualLength_ms, operations = [], timeline = [] } = one
   const ends_ms = [...faults, ...operations].map((step) => {
     const duration_ms = "duration_ms" in step ? (step.duration_ms ?? 0) : 0
     return change_ms + step.at_ms + duration_ms
   })
-  return Math.max(change_ms, pausesOf_ms(stepsOf(one)), ...ends_ms) + lasts_ms
+  const observed_ms = Math.max(change_ms, pausesOf_ms(stepsOf(one)), ...ends_ms) + lasts_ms
+  const periods_ms = timeline.map(({ from_ms, until_ms = from_ms }) => until_ms)
+  return Math.max(observed_ms, change_ms + Math.max(0, ...periods_ms))
 }
 
 const timed = <Step extends { readonly at_ms: number }>(
@@ -79,12 +82,17 @@ const timed = <Step extends { readonly at_ms: number }>(
     at_ms: start_ms + one.change_ms + step.at_ms
   }))
 
+export const outcomeOf = (one: Case): CaseOutcome => {
+  const { change_ms, ends = [], timeline = [] } = one
+  return withId({ change_ms, ends, timeline }, one)
+}
+
 const operationsOf = (one: Case, position: number): ReadonlyArray<Operation> => {
   const id = position * idsPerCase
   const session = { type: "api.session", topic: one.id, isStrict: true } as const
   return [
     { ...session, id, at_ms: namespaces_ms, steps: [create("namespaces", named(one.id))] },
-    { ...session, id: id + 1, at_ms: start_ms, steps: stepsOf(one) },
+    { ...session, id: id + 1, at_ms: start_ms, steps: stepsOf(one), outcome: outcomeOf(one) },
     ...timed(one.operations ?? [], one, id + 2)
   ]
 }
@@ -103,7 +111,7 @@ export const sharedFaultsOf = (one: Case): ReadonlyArray<Fault> =>
 const faultsOf = (one: Case, position: number): ReadonlyArray<Fault> =>
   timed(one.faults?.filter((fault) => position === 0 || isOwnFault(fault)) ?? [], one, position * idsPerCase)
 
-const topologyOf = (cases: ReadonlyArray<Case>): Topology => {
+export const topologyOf = (cases: ReadonlyArray<Case>): Topology => {
   const topology = { ...usualCluster, ...cases[0]!.cluster }
   return { ...topology, workers: [...topology.workers, ...cases.flatMap((one) => withId(one.workers ?? [], one))] }
 }
@@ -125,3 +133,9 @@ export const inputOf = (cases: ReadonlyArray<Case>, seed: number, delay_ms = 0):
     isSuite: true
   })
 }
+
+/** The input as that of an ordinary run, which may be varied. The outcomes hold only for the cases as they are. */
+export const withoutOutcomes = (input: RunInput): RunInput => ({
+  ...Struct.omit(input, ["isSuite"]),
+  operations: input.operations.map((one) => (one.type === "api.session" ? Struct.omit(one, ["outcome"]) : one))
+})

@@ -6,7 +6,7 @@ import type { Random } from "#properties/harness/engine/generators/directed/rand
 import { inForms, someForms } from "#properties/harness/engine/generators/equivalent-forms.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import type { Case } from "#properties/harness/engine/suite/case.ts"
-import { inputOf } from "#properties/harness/engine/suite/input.ts"
+import { inputOf, withoutOutcomes } from "#properties/harness/engine/suite/input.ts"
 
 /** ASSUMED: more cases make a run slow to shrink. */
 const cases_max = 8
@@ -26,7 +26,7 @@ const varied = (operation: Operation, random: Random): Operation => {
 /** An ordinary run with some of these cases, which must be able to share a cluster. */
 export const variedInput = (cases: ReadonlyArray<Case>, random: Random): RunInput => {
   const chosen = new Set(Array.from({ length: cases_max }, () => random.pick(cases)))
-  const input = Struct.omit(inputOf([...chosen], random.id()), ["isSuite"])
+  const input = withoutOutcomes(inputOf([...chosen], random.id()))
   const operations = input.operations.map((operation) => varied(operation, random))
   return { ...input, operations, ...phasesOf(input.topology), endsEarly: true }
 }

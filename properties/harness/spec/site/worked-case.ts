@@ -5,6 +5,8 @@ import { checkedWith } from "#properties/harness/spec/components.ts"
 import type { CaseSpec, JsonObject } from "#properties/harness/spec/shape.ts"
 import { dataFiles, type Links } from "#properties/harness/spec/site/links.ts"
 import { bullets, type Content, html, type Markup, sentence } from "#properties/harness/spec/site/markup.ts"
+import { timedClaimText } from "#properties/outcome/claims.ts"
+import { countText } from "#properties/outcome/counts.ts"
 
 const yamlOf = (value: unknown): string => stringify(value, { aliasDuplicateObjects: false, lineWidth: 0 })
 
@@ -20,8 +22,8 @@ const stepOf = ({ request }: CaseSpec["given"][number]): Markup => {
   </details>`
 }
 
-const endOf = ({ count, having, resource }: CaseSpec["ends"][number]): Content => [
-  html`${plural(count, "object")} of <code>${resource}</code>`,
+const endOf = ({ having, ...count }: CaseSpec["ends"][number]): Content => [
+  countText(count),
   having !== undefined &&
     html` with these fields:
       <pre>${yamlOf(having)}</pre>`
@@ -47,7 +49,7 @@ const chosenCase = (component: string, cases: ReadonlyArray<CaseSpec>): CaseSpec
 const faultOf = (fault: CaseSpec["faults"][number]): Markup => html`<pre>${yamlOf(fault)}</pre>`
 
 export const workedCase = (links: Links, component: string, cases: ReadonlyArray<CaseSpec>): Content => {
-  const { ends, faults, given, id, name, when, writes } = chosenCase(component, cases)
+  const { ends, faults, given, id, name, timeline, when, writes } = chosenCase(component, cases)
   const [first = [], second = []] = [given, when].filter((steps) => steps.length > 0)
   const all = links.file(dataFiles.suite(checkedWith(component)), plural(cases.length, "case"))
   return [
@@ -59,6 +61,7 @@ export const workedCase = (links: Links, component: string, cases: ReadonlyArray
       "The component then:",
       writes.map(({ does }) => does)
     ),
+    part("With times that count from the change, the case has:", timeline.map(timedClaimText)),
     part("In the end, the case has:", ends.map(endOf)),
     html`<p>The suite has ${all}. With <code>--case ${id}</code>, the command below plays only this one.</p>`
   ]
