@@ -3,7 +3,7 @@
  * type is due and that the rules allow, or several of them from one view.
  */
 import type { Cache, Caches } from "#model/caches.ts"
-import type { Machine, Request, Stored } from "#model/composition/requests.ts"
+import type { CustomKind, Machine, Request, Stored } from "#model/composition/requests.ts"
 import { withoutCondition } from "#model/described.ts"
 import type { Resource } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -32,25 +32,32 @@ export interface Judgement {
 export interface Sync {
   readonly requests: ReadonlyArray<Request>
   readonly judgements?: ReadonlyArray<Judgement>
+  /** What a mover with `initialMemory` remembers of the subject afterwards, and how a path describes the step. */
+  readonly memory?: object
+  readonly says?: string
+  /** The same for a refusal of the requests. Without it, a refused step does not happen. */
+  readonly ifRefused?: Pick<Sync, "memory" | "says">
 }
 
-/** The processes whose caches may lag. */
+/** The built-in processes whose caches may lag. A user's mover may name another. */
 export const processes = ["controller-manager", "scheduler"] as const
-export type Process = (typeof processes)[number]
+export type Process = (typeof processes)[number] | (string & {})
 
-/** Whatever takes steps by itself. Each mover is weakly fair. */
+/** Whatever takes steps by itself. It is weakly fair, also for each of its subjects. */
 export interface Mover {
   /** How sentences refer to it: "the scheduler". */
   readonly name: string
   /** Absent if it always reads the stored objects. */
   readonly process?: Process
   /** The resource of its subjects. */
-  readonly of: Resource | "machines"
+  readonly of: Resource | "machines" | CustomKind
   /** True if it knows which of its own commits its caches lack. */
   readonly remembers?: boolean
   /** True if it writes the name of a node into another object than a pod, so that nodes are not interchangeable. */
   readonly namesNodes?: boolean
-  readonly syncs: (objects: Observed, subject: never) => Iterable<Sync>
+  /** What it remembers of a new subject, and after a crash. With one, all objects keep their names. */
+  readonly initialMemory?: object
+  readonly syncs: (objects: Observed, subject: never, memory?: object) => Iterable<Sync>
   /** The names of the conditions in its rules. */
   readonly conditions?: ReadonlySet<string>
   readonly without?: (condition: string) => Mover
@@ -107,7 +114,7 @@ function* syncsFrom<View, Write extends AnyWrite>(
   steps: Steps<View, Write>,
   view: View,
   earlier: ReadonlyArray<Write>,
-  soFar: Required<Sync>
+  soFar: Required<Pick<Sync, "judgements" | "requests">>
 ): Generator<Sync> {
   for (const write of allowedIn(steps, view, earlier)) {
     const sync = {

@@ -27,7 +27,20 @@ export interface Machine {
   readonly power: string
 }
 
-export type Stored = ApiObject | Machine
+/** A kind with its group, as "Database.example.com". It also names the resource. */
+export type CustomKind = `${string}.${string}`
+
+export const isCustomKind = (kind: string): kind is CustomKind => kind.includes(".")
+
+export interface CustomObject<Spec = object, Status = object> {
+  readonly apiVersion: string
+  readonly kind: CustomKind
+  readonly metadata: Pod["metadata"]
+  readonly spec: Spec
+  readonly status: Status
+}
+
+export type Stored = ApiObject | Machine | CustomObject
 
 export type Request =
   /** A pod with a generateName has no name of its own. Views name it by its position. */
@@ -74,18 +87,19 @@ const withGeneration = (before: Stored, after: Stored): Stored => {
   return isUnobserved ? patched(after, { status: { observedGeneration: 0 } }) : after
 }
 
-/** A pod whose grace period is over stays only for its finalizers. */
+/** An object whose grace period is over stays only for its finalizers. */
 const unlessReleased = (object: Stored): Stored | undefined => {
-  if (object.kind !== "Pod") return object
+  if (object.kind === "Machine") return object
   const { deletionGracePeriodSeconds, finalizers = [] } = object.metadata
   return deletionGracePeriodSeconds === 0 && finalizers.length === 0 ? undefined : object
 }
 
-const deleted = (pod: Pod, isForced: boolean): Stored | undefined => {
-  const isGraceful = !isForced && Boolean(pod.spec.nodeName) && !isOver(pod)
-  if (isGraceful && hasDeletionTimestamp(pod)) return pod
-  const deletionGracePeriodSeconds = isGraceful ? pod.spec.terminationGracePeriodSeconds : 0
-  return unlessReleased(patched(pod, { metadata: { deletionTimestamp: time, deletionGracePeriodSeconds } }))
+const deleted = (object: Stored, isForced: boolean): Stored | undefined => {
+  if (object.kind === "Machine") return undefined
+  const isGraceful = object.kind === "Pod" && !isForced && Boolean(object.spec.nodeName) && !isOver(object)
+  if (isGraceful && hasDeletionTimestamp(object)) return object
+  const deletionGracePeriodSeconds = isGraceful ? object.spec.terminationGracePeriodSeconds : 0
+  return unlessReleased(patched(object, { metadata: { deletionTimestamp: time, deletionGracePeriodSeconds } }))
 }
 
 /** `stored` is the object with the target's name. A deletion of an absent object succeeds, as its sender sees it. */
@@ -97,13 +111,17 @@ export const apply = (stored: Stored | undefined, request: Request): Result => {
   if (stored === undefined) return request.verb === "delete" ? stores(undefined) : refused
   switch (request.verb) {
     case "update":
-      return equal(stored, request.target) ? stores(withGeneration(stored, request.object)) : refused
+      return equal(stored, request.target) ? stores(unlessReleased(withGeneration(stored, request.object))) : refused
     case "patch":
       return stores(unlessReleased(withGeneration(stored, patched(stored, request.parts))))
     case "bind":
       if (Boolean((stored as Pod).spec.nodeName) || hasDeletionTimestamp(stored as Pod)) return refused
       return stores(patched(stored, { spec: { nodeName: request.node } }))
     case "delete":
-      return stores(stored.kind === "Pod" ? deleted(stored, request.isForced === true) : undefined)
+      return stores(deleted(stored, request.isForced === true))
+    default:
+      throw new Error(
+        `a request has the verb ${(request as Request).verb}; expected create, update, patch, bind or delete`
+      )
   }
 }

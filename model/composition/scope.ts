@@ -41,6 +41,13 @@ export interface StateProperty extends Described {
   readonly problem: (moment: Moment) => string | undefined
 }
 
+/** In every fair run, a state that satisfies `from` also satisfies `to`, or is followed by one that does. */
+export interface LeadsToProperty extends Described {
+  readonly kind: "leadsTo"
+  readonly from: (moment: Moment) => boolean
+  readonly to: (moment: Moment) => boolean
+}
+
 /** No update of an object has a problem. */
 export interface UpdateProperty extends Described {
   readonly kind: "update"
@@ -53,12 +60,12 @@ export interface DecisionProperty extends Described {
   readonly kind: "decision"
 }
 
-export type RuleProperty = StateProperty | UpdateProperty | DecisionProperty
+export type RuleProperty = StateProperty | LeadsToProperty | UpdateProperty | DecisionProperty
 
 export interface RuleBounds {
   /** By how many commits each cache of a process may be behind (default: 0). Pods and Nodes count together. */
   readonly lag?: Readonly<Partial<Record<Process, number>>>
-  /** How often a process may crash and forget its own writes. */
+  /** How often a process may crash and forget its own writes and its memory. */
   readonly crashes?: number
   /**
    * By default a restarted process lists the stored objects, as since Kubernetes 1.35. With true, its caches may be as
@@ -99,7 +106,8 @@ export const withSymmetry = (scope: RuleScope, laterObjects: ReadonlyArray<Store
 
 /** False once a mover, a change or a property was added or replaced after `withSymmetry`. */
 export const isSymmetric = (scope: RuleScope): boolean =>
-  partsOf(scope).every((part) => scope.symmetry?.parts.has(part)) && !scope.movers.some(({ namesNodes }) => namesNodes)
+  partsOf(scope).every((part) => scope.symmetry?.parts.has(part)) &&
+  !scope.movers.some(({ initialMemory, namesNodes }) => namesNodes || initialMemory)
 
 /** What the search of the rules leaves out, for reports. The header of each steps.ts has the details. */
 export const abstractions: ReadonlyArray<string> = [

@@ -101,9 +101,9 @@ class WorkloadSearch {
     const search = async (more: RuleBounds): Promise<RuleResult> => {
       const states_max = Math.min(this.#plan.states_max, this.#statesLeft ?? this.#plan.states_max)
       const onProgress = (states: number): void => progress(done, `searching ${scope.name}: ${count(states)} states`)
-      const plain = { ...scope, ...more, properties }
-      const reduced = this.#plan.expectations.some(readsNodeNames) ? plain : withSymmetry(plain, job.scope.laterObjects)
-      const result = await runYielding(searchRules(reduced, { states_max, signal, onProgress }))
+      const symmetric = withSymmetry({ ...scope, ...more, properties }, job.scope.laterObjects)
+      const disabled = this.#plan.expectations.some(readsNodeNames) ? (["symmetry"] as const) : []
+      const result = await runYielding(searchRules(symmetric, { states_max, signal, onProgress, disabled }))
       if (this.#statesLeft !== undefined) this.#statesLeft -= result.states
       return {
         ...result,

@@ -9,18 +9,24 @@ import {
 } from "#properties/harness/engine/search/composition.ts"
 import { pathStepText } from "#properties/harness/engine/search/composition/turns.ts"
 
+/** One list may be missing, so that the validation can name it. */
 export const isRuleScope = (value: unknown): value is RuleScope => {
   const { movers, name, objects, properties, sequences } = Object(value) as Partial<RuleScope>
-  return typeof name === "string" && [movers, objects, properties, sequences].every(Array.isArray)
+  return typeof name === "string" && [movers, objects, properties, sequences].filter(Array.isArray).length >= 3
 }
 
 export const claimKindOf = ({ kind }: RuleProperty): "always" | "leadsTo" =>
-  kind === "eventually" ? "leadsTo" : "always"
+  kind === "eventually" || kind === "leadsTo" ? "leadsTo" : "always"
 
 const counterexampleOf = (property: RuleProperty, { loop, path, problem }: RuleViolation): Counterexample => {
   const moves = path.map((step) => ({ action: pathStepText(step), changed: {} }))
   const prefix = moves.slice(0, moves.length - loop)
-  return { initial: {}, prefix, problem, ...(property.kind === "eventually" && { loop: moves.slice(prefix.length) }) }
+  return {
+    initial: {},
+    prefix,
+    problem,
+    ...(claimKindOf(property) === "leadsTo" && { loop: moves.slice(prefix.length) })
+  }
 }
 
 /** The bounds that a scope's sentence does not give. */

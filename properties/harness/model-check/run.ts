@@ -29,7 +29,8 @@ const scopesIn = async (file: string): Promise<ReadonlyArray<AnyScope>> => {
   throw new BadInput({
     message:
       `--file ${file} exports no scope: an object with name, says, components and channels ` +
-      "(the type Scope of plimsoll/model/cluster/scope.ts)"
+      "(the type Scope of plimsoll/model/cluster/scope.ts), or with name, says, objects, movers, sequences and " +
+      "properties (the type RuleScope of plimsoll/model/composition/scope.ts)"
   })
 }
 

@@ -8,7 +8,7 @@ import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isOver, isReady } from "#model/pod/phase.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { pathThrough } from "#properties/harness/engine/search/composition/path.ts"
-import { Steps } from "#properties/harness/engine/search/composition/steps.ts"
+import { modelOf } from "#properties/harness/engine/search/composition.ts"
 import { pathStepText } from "#properties/harness/engine/search/composition/turns.ts"
 import { prepare } from "#properties/harness/manifests/application/prepare.ts"
 import { runInputFor, withSimpleControlPlane } from "#properties/harness/manifests/application/run-input.ts"
@@ -112,16 +112,15 @@ const summaryOf = (objects) => {
 
 /** The first of the summaries that no path of the search reaches through the earlier ones. */
 const firstUnmatched = (scope, summaries) => {
-  const steps = new Steps(scope, { beside: new Steps(scope) })
-  const keyOf = ({ progress, tables }) => [progress, ...tables.map(({ id }) => id)].join()
-  const summaryIn = ({ tables }) =>
-    summaryOf(tables.flatMap((table, index) => steps.tables[index].snapshot(table).objects))
-  let states = new Map([[keyOf(steps.first), steps.first]])
+  const model = modelOf(scope, ["symmetry"])
+  const keyOf = (state) => model.fingerprint(state)
+  const summaryIn = model.ofState(({ objects }) => summaryOf([...objects.pods.all(), ...objects.replicasets.all()]))
+  let states = new Map([[keyOf(model.initial), model.initial]])
   for (const [index, wanted] of summaries.slice(1).entries()) {
     const next = new Map()
     // A step that leaves the summary as it is adds its target to the states of this round.
     for (const state of states.values()) {
-      for (const { to } of steps.from(state)) {
+      for (const { to } of model.stepsFrom(state)) {
         const summary = summaryIn(to)
         if (summary === summaries[index]) states.set(keyOf(to), to)
         else if (summary === wanted) next.set(keyOf(to), to)
@@ -174,14 +173,14 @@ it("a run is no path of a search in which the scheduler lacks a candidate", () =
 
 /** The path that these choices among the steps give. It ends when nothing moves, or when they are used up. */
 const walk = (scope, choices) => {
-  const steps = new Steps(withSymmetry(scope))
-  const states = [steps.first]
+  const model = modelOf(withSymmetry(scope))
+  const states = [model.initial]
   for (const choice of choices) {
-    const next = steps.from(states.at(-1))
+    const next = model.stepsFrom(states.at(-1))
     if (next.length === 0) break
     states.push(next[choice % next.length].to)
   }
-  return pathThrough(steps, states)
+  return pathThrough(model, states)
 }
 
 it("the simulator can be steered along a path of the search", () => {

@@ -4,7 +4,8 @@ import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { nameDistance, nearestName } from "#properties/framework/nearest-name.ts"
 import { processes } from "#model/composition/mover.ts"
 import type { RuleProperty, RuleScope } from "#model/composition/scope.ts"
-import { isResource } from "#model/kinds.ts"
+import { isCustomKind, type Stored } from "#model/composition/requests.ts"
+import { isResource, keyOf } from "#model/kinds.ts"
 
 const scopeKeys = "name says components channels ticks_ms faults labels always sometimes leadsTo".split(" ")
 const componentKeys = "chart limits actor entity begins does instants horizon_ms canonical within urgent".split(" ")
@@ -49,8 +50,8 @@ const problemsOf = (scope: Scope): ReadonlyArray<string> => {
 }
 
 const ruleScopeKeys = "name says objects movers sequences properties lag crashes hasStaleRelist without".split(" ")
-const propertyKeys = "id says kind applies problem isWarning".split(" ")
-const propertyKinds = "always stays eventually update decision".split(" ")
+const propertyKeys = "id says kind applies problem from to isWarning".split(" ")
+const propertyKinds = "always stays eventually leadsTo update decision".split(" ")
 
 function* problemsOfProperty(property: RuleProperty, path: string): Generator<string> {
   yield* misspellingsIn(property, propertyKeys, `${path}.`)
@@ -58,25 +59,68 @@ function* problemsOfProperty(property: RuleProperty, path: string): Generator<st
   if (!propertyKinds.includes(property.kind)) {
     yield `${path}.kind is ${JSON.stringify(property.kind)}; expected one of ${propertyKinds.join(", ")}`
   }
-  if (property.kind !== "decision" && typeof property.problem !== "function") yield `${path}.problem is no function`
+  if (property.kind === "decision") return
+  for (const field of property.kind === "leadsTo" ? ["from", "to"] : ["problem"]) {
+    if (typeof Reflect.get(property, field) === "function") continue
+    yield `${path}.${field} is no function, and the kind ${property.kind} needs one`
+  }
+}
+
+const repeatedIn = (names: ReadonlyArray<string>): ReadonlySet<string> =>
+  new Set(names.filter((name, index) => names.indexOf(name) < index))
+
+function* problemsOfBounds({ crashes = 0, lag = {}, movers }: RuleScope): Generator<string> {
+  const known = new Set([...processes, ...movers.flatMap((mover) => mover?.process ?? [])])
+  const isCount = (value: unknown): boolean => Number.isInteger(value) && (value as number) >= 0
+  if (!isCount(crashes)) yield `crashes is ${JSON.stringify(crashes)}; expected a whole number`
+  if (!isObject(lag)) yield `lag is ${JSON.stringify(lag)}; expected a number for each process, as in { scheduler: 1 }`
+  for (const [name, commits = 0] of Object.entries(isObject(lag) ? lag : {})) {
+    if (!known.has(name)) yield `there is no process "${name}"; expected ${[...known].join(" or ")}`
+    if (!isCount(commits)) yield `lag.${name} is ${JSON.stringify(commits)}; expected a whole number`
+  }
+}
+
+function* problemsOfMovers({ movers }: RuleScope): Generator<string> {
+  for (const [index, mover] of movers.entries()) {
+    const resource = String(mover?.of)
+    if (resource === "machines" || isResource(resource) || isCustomKind(resource)) continue
+    yield `movers[${index}].of is ${JSON.stringify(mover?.of)}; expected a resource such as "pods", or a custom one`
+  }
+  const withMemory = movers.filter((mover) => mover?.initialMemory !== undefined)
+  for (const name of repeatedIn(withMemory.map(({ name }) => name))) yield `${name} occurs twice among its movers`
+}
+
+function* problemsOfObjects({ objects }: RuleScope): Generator<string> {
+  const hasName = (object: Stored): boolean => typeof object?.kind === "string" && object.metadata?.name !== undefined
+  for (const [index, object] of objects.entries()) {
+    if (!hasName(object)) yield `objects[${index}] needs a kind and a metadata.name`
+  }
+  const named = objects.filter((object) => hasName(object) && !("generateName" in object.metadata))
+  const names = named.map((object) => `${object.kind} ${keyOf(object)}`)
+  for (const name of repeatedIn(names)) yield `${name} occurs twice among its objects`
 }
 
 function* problemsOfRules(scope: RuleScope): Generator<string> {
   yield* misspellingsIn(scope, ruleScopeKeys, "")
-  const ids = scope.properties.map((property) => property?.id)
-  for (const [index, property] of scope.properties.entries()) {
+  const missing = (["objects", "movers", "sequences", "properties"] as const).filter(
+    (key) => !Array.isArray(scope[key])
+  )
+  for (const key of missing) yield `${key} is no array`
+  if (missing.length > 0) return
+  const { properties, sequences } = scope
+  if (properties.length === 0) yield "it has no property"
+  for (const [index, property] of properties.entries()) {
     yield* problemsOfProperty(Object(property), `properties[${index}]`)
-    if (ids.indexOf(ids[index]!) < index) yield `the id "${ids[index]}" occurs twice among its properties`
   }
-  const named = [...Object.keys(scope.lag ?? {}), ...scope.movers.flatMap((mover) => mover?.process ?? [])]
-  for (const name of new Set(named)) {
-    if (!processes.includes(name as never)) yield `there is no process "${name}"; expected ${processes.join(" or ")}`
+  const ids = properties.map((property) => property?.id)
+  for (const id of repeatedIn(ids)) yield `the id "${id}" occurs twice among its properties`
+  for (const [index, sequence] of sequences.entries()) {
+    const isValid = Array.isArray(sequence) && sequence.every((changes) => typeof changes === "function")
+    if (!isValid) yield `sequences[${index}] is no array of functions`
   }
-  for (const [index, mover] of scope.movers.entries()) {
-    const resource: string = mover?.of
-    if (resource === "machines" || isResource(resource)) continue
-    yield `movers[${index}].of is ${JSON.stringify(resource)}; expected a built-in resource, such as "pods"`
-  }
+  yield* problemsOfBounds(scope)
+  yield* problemsOfMovers(scope)
+  yield* problemsOfObjects(scope)
 }
 
 const refuse = (problems: Iterable<string>, name: string, file: string): void => {

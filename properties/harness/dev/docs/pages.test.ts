@@ -79,6 +79,7 @@ describe("the manual", () => {
   it.each([
     ["examples/vitest/cluster.test.ts", "library"], ["examples/scope/scope.ts", "library"],
     ["examples/scenario/lost-node.scenario.yaml", "scenarios"], ["examples/scenario/scenario.test.ts", "library"],
+    ["examples/scope/operator.ts", "own-design"],
     ["examples/scope/lock.ts", "model-checking"], ["examples/own-trace.ndjson", "own-implementation"]
   ])("shows %s as it is", (file, page) => {
     expect(read(`docs/${page}.md`)).toContain(read(file))

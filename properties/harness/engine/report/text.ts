@@ -12,11 +12,13 @@ const findingsOfProperty_max = 4
 
 const findingText = (finding: Finding, isVerbose: boolean): string => {
   const { events = [], page, property, replay, scenario, steps, trace } = finding
+  // Without a file, the steps are the only account of the failure.
+  const hasFile = (trace ?? page ?? scenario ?? replay) !== undefined
   const width = String(steps.length).length
   const numbered = steps.map((step, index) => `${String(index + 1).padStart(width)}. ${step}`)
   const rows = [
     ...findingRows(finding),
-    ...listed("Steps", limited(numbered, steps_max, isVerbose)),
+    ...listed("Steps", limited(numbered, steps_max, isVerbose || !hasFile)),
     ...optionalRow("Scenario", scenario),
     ...optionalRow("Replay", replay),
     ...optionalRow("Explain", trace && commandText(["show", trace], { why: true })),

@@ -45,6 +45,22 @@ export function* findUnfulfilled(graph: Graph, fair: ReadonlyArray<boolean>):
   return { lasso, cut }
 }
 
+/** A shortest path to a waiting state from one that satisfies the premise, on which no state satisfies the goal. */
+export const waitingPathTo = ({ marks, offsets, states, to }: Graph, target: number): ReadonlyArray<number> => {
+  const parents = new Map<number, number | undefined>()
+  for (let s = 0; s < states; s++) if (marks[s] === 1) parents.set(s, undefined)
+  // The map grows while it is read.
+  for (const s of parents.keys()) {
+    if (parents.has(target)) break
+    for (const next of to.subarray(offsets[s], offsets[s + 1])) {
+      if (marks[next] === 0 && !parents.has(next)) parents.set(next, s)
+    }
+  }
+  const path = [target]
+  while (parents.get(path[0]!) !== undefined) path.unshift(parents.get(path[0]!)!)
+  return path
+}
+
 /** The states in which, on some run, the premise has held and the goal has not yet. */
 const waitingStates = (graph: Graph): Uint8Array => {
   const opens = 1

@@ -67,7 +67,8 @@ export const propertyOf = (expectation: Expectation, onError: (message: string) 
   }
   const isOfFirstTrue = always !== undefined && from !== "start"
   if (isOfFirstTrue && !expression.isOverSet) {
-    const isChosen = (object: Stored): object is ApiObject => object.kind !== "Machine" && isSelected(select, object)
+    const isChosen = (object: Stored): object is ApiObject =>
+      object.kind !== "Machine" && isSelected(select, object as ApiObject)
     return {
       ...described,
       kind: "update",

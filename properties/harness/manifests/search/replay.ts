@@ -44,7 +44,7 @@ class StepList {
   readonly #steer: Omit<Extract<Step, { type: "steer" }>, "turns">
   #turns: Array<Turn> = []
   /** For each table and each of its commits: the number of the first turn of this step that came with or after it. */
-  #commits: Array<Array<number>> = []
+  #commits: Record<string, Array<number>> = {}
 
   constructor(workloads: ReadonlyArray<Workload>, ignoresLoad: boolean) {
     this.#steer = { type: "steer", targets: workloads.map(targetOf), ...(ignoresLoad && { ignoresLoad }) }
@@ -58,7 +58,7 @@ class StepList {
   flush(): void {
     if (this.#turns.length > 0) this.steps.push({ ...this.#steer, turns: this.#turns })
     this.#turns = []
-    this.#commits = []
+    this.#commits = {}
   }
 
   crash(process: string): void {
@@ -67,7 +67,7 @@ class StepList {
 
   move(step: PathStep): void {
     const lacks = laggingResources.flatMap((resource) => {
-      const behind = step.behind[tableOf(resource)] ?? 0
+      const behind = step.behind.find(({ table }) => table === tableOf(resource))?.commits ?? 0
       return behind === 0 ? [] : [[resource, this.#commits[tableOf(resource)]?.at(-behind) ?? 1] as const]
     })
     for (const commit of step.commits) {
@@ -96,7 +96,7 @@ export const stepsOfPath = (
     if (step === firstChange && ranksPods) list.add(ageing)
     if (step.mover !== undefined) list.move(step)
     else if (step.crashed !== undefined) list.crash(step.crashed)
-    else list.add(step.change!.step!)
+    else if (step.change !== undefined) list.add(step.change.step!)
     // A run cannot steer the evictions of a drain.
     if (step.change?.step?.type === "drain") break
   }

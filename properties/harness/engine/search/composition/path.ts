@@ -5,9 +5,8 @@ import type { Change } from "#model/composition/scope.ts"
 import { controllerOf } from "#model/controller.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { tableCount } from "#properties/harness/engine/search/composition/reads.ts"
-import { type State, type Step, Steps } from "#properties/harness/engine/search/composition/steps.ts"
-import type { Commit } from "#properties/harness/engine/search/composition/tables.ts"
+import { RuleModel, type State, type Step } from "#properties/harness/engine/search/composition/model.ts"
+import type { Behind, Commit } from "#properties/harness/engine/search/composition/tables.ts"
 import { ObjectLabels } from "#properties/harness/engine/run/script/object-labels.ts"
 
 export interface LabelledCommit extends Commit {
@@ -16,13 +15,15 @@ export interface LabelledCommit extends Commit {
 }
 
 export interface PathStep {
-  /** A change and a crash have none. */
-  readonly mover: Mover | undefined
+  /** A step has one of `mover`, `change`, `crashed` and `caughtUp`, which names a table. */
+  readonly mover?: Mover | undefined
   readonly change?: Change | undefined
   readonly crashed?: Process | undefined
+  readonly caughtUp?: string | undefined
+  /** The mover's own description of the step. */
+  readonly says?: string | undefined
   readonly commits: ReadonlyArray<LabelledCommit>
-  /** By table: how many of its last commits the mover had not observed. Absent for a table that it did not read. */
-  readonly behind: ReadonlyArray<number | undefined>
+  readonly behind: Behind
 }
 
 /** Pods that are equal are interchangeable, so any of their labels will do. */
@@ -52,32 +53,47 @@ class Labeller {
   }
 }
 
-/** `states` are those of `steps`, from the first on. `isWanted` chooses among the last steps that lead to one state. */
+const causeOf = ({ action, isRefused }: Step): Omit<PathStep, "commits"> => {
+  switch (action.type) {
+    case "sync": {
+      const { behind, mover, sync } = action
+      return { mover, behind, says: (isRefused ? sync.ifRefused! : sync).says }
+    }
+    case "change":
+      return { change: action.change, behind: [] }
+    case "crash":
+      return { crashed: action.process, behind: [] }
+    case "catch-up":
+      return { caughtUp: action.table, behind: [] }
+  }
+}
+
+const withOwnName = (commit: Commit): LabelledCommit => ({
+  ...commit,
+  label: (commit.before ?? commit.after)!.metadata.name
+})
+
+/** `states` are those of `model`, from the first on. `isWanted` chooses among the last steps that lead to one state. */
 export const pathThrough = (
-  steps: Steps,
+  model: RuleModel,
   states: ReadonlyArray<State>,
   isWanted: (step: Step) => boolean = () => true
 ): ReadonlyArray<PathStep> => {
-  const exact = new Steps(steps.scope, { beside: steps })
-  const labeller = new Labeller(steps.scope.objects)
-  const isAlike = ({ progress, tables }: State, wanted: State): boolean =>
-    progress === wanted.progress &&
-    tables.every((table, index) => steps.tables[index]!.of(table) === wanted.tables[index])
+  const { options, scope, tables } = model
+  const exact = options.symmetry === undefined ? model : new RuleModel(scope, { ...options, symmetry: undefined })
+  const labeller = new Labeller(scope.objects)
+  const isAlike = (state: State, wanted: State): boolean =>
+    model.fingerprint({ ...state, store: state.store.map((table) => tables.of(table)) }) === model.fingerprint(wanted)
   const path: Array<PathStep> = []
-  let state = exact.first
+  let state = exact.initial
   for (const [index, wanted] of states.slice(1).entries()) {
     const step = exact
-      .from(state)
+      .stepsFrom(state)
       .find((other) => isAlike(other.to, wanted) && (index + 2 < states.length || isWanted(other)))
     if (step === undefined)
       throw new Error(`step ${index + 1} of a path has no counterpart without the symmetry of nodes`)
-    const { change, crashed, mover } = step.action
-    const behind = Array.from({ length: tableCount }, (_, table) => {
-      const column = step.columns[table]
-      return column === undefined ? undefined : state.tables[table]!.authors.length - column
-    })
-    const commits = exact.commitsOf(state, step).map((commit) => labeller.labelled(commit))
-    path.push({ mover: mover === undefined ? undefined : steps.scope.movers[mover], change, crashed, commits, behind })
+    const commits = step.commits.map(options.isAnonymous ? (commit) => labeller.labelled(commit) : withOwnName)
+    path.push({ ...causeOf(step), commits })
     state = step.to
   }
   return path

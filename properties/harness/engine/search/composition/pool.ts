@@ -11,6 +11,13 @@ export const memo = <Key, Value>(table: Map<Key, Value>, key: Key, make: () => V
   return value
 }
 
+/** A short key for a list of unsigned 32-bit numbers. */
+export const keyOfNumbers = (numbers: ReadonlyArray<number>): string => {
+  const codes: Array<number> = []
+  for (const number of numbers) codes.push(number & 0xffff, number >>> 16)
+  return String.fromCharCode(...codes)
+}
+
 /** The number that stands for an absent object. */
 export const absent = 0
 
@@ -19,6 +26,17 @@ export class Pool {
   readonly #byText = new Map<string, number>()
   /** A new object shares most of its parts with known ones, and those are not read again. */
   readonly #byIdentity = new WeakMap<object, number>()
+  readonly #freezes: boolean
+
+  /** With `freezes`, a function that changes a value throws. Otherwise it would change every state with that value. */
+  constructor(freezes: boolean) {
+    this.#freezes = freezes
+  }
+
+  /** Returns the same object for all equal values. */
+  shared<Value extends object>(value: Value): Value {
+    return this.#values[this.idOf(value)] as Value
+  }
 
   idOf(value: object | undefined): number {
     if (value === undefined) return absent
@@ -26,6 +44,7 @@ export class Pool {
     if (id === undefined) {
       id = memo(this.#byText, this.#textOf(value), () => this.#values.push(value) - 1)
       this.#byIdentity.set(value, id)
+      if (this.#freezes) Object.freeze(value)
     }
     return id
   }

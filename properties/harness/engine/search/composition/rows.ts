@@ -6,8 +6,9 @@ export interface Row {
   /** The ids of the versions in the pool. */
   readonly cells: ReadonlyArray<number>
   readonly latest: number
-  /** False if the object is absent in every version. */
-  readonly exists: boolean
+  /** Both are undefined if the object is absent in every version. */
+  readonly kind: string | undefined
+  readonly name: string | undefined
   /** What has been derived from it, by the version that was added, by the versions dropped, and by node. */
   readonly extended: Map<number, Row>
   readonly trimmed: Array<Row | undefined>
@@ -23,15 +24,19 @@ export class Rows {
   }
 
   of(cells: ReadonlyArray<number>): Row {
-    return memo(this.#rows, cells.join(), () => ({
-      id: this.#rows.size,
-      cells,
-      latest: cells.at(-1)!,
-      exists: cells.some((cell) => cell !== absent),
-      extended: new Map(),
-      trimmed: [],
-      moved: []
-    }))
+    return memo(this.#rows, cells.join(), () => {
+      const object = this.pool.objectOf(cells.find((cell) => cell !== absent) ?? absent)
+      return {
+        id: this.#rows.size,
+        cells,
+        latest: cells.at(-1)!,
+        kind: object?.kind,
+        name: object?.metadata.name,
+        extended: new Map(),
+        trimmed: [],
+        moved: []
+      }
+    })
   }
 
   extended(row: Row, version: number): Row {

@@ -1,52 +1,43 @@
 /**
- * A state's objects are split into a few tables, which change independently, so that a step is computed once for a
- * table and not once for each state. A table has a column for the stored objects, and one for each earlier commit that
- * a cache may still show.
+ * The store of a state. Its objects are split into tables, whose caches lag independently. A table has a row for each
+ * object, a column for the stored versions, and one for each earlier commit that a cache may still show. Equal tables
+ * are one object.
  */
-import { type Process, processes, type Unobserved } from "#model/composition/mover.ts"
-import { apply, patched, type Request, type Stored } from "#model/composition/requests.ts"
-import type { RuleBounds } from "#model/composition/scope.ts"
+import type { Mover, Process } from "#model/composition/mover.ts"
+import { apply, type Request, type Stored } from "#model/composition/requests.ts"
+import { isSymmetric, type RuleScope } from "#model/composition/scope.ts"
 import { keyOf } from "#model/kinds.ts"
-import { absent, memo } from "#properties/harness/engine/search/composition/pool.ts"
+import { groupBy } from "#properties/framework/group-by.ts"
+import {
+  isAnonymous,
+  refuseKeptNames,
+  withStoredNames
+} from "#properties/harness/engine/search/composition/anonymity.ts"
+import { Listings, type Reading } from "#properties/harness/engine/search/composition/listings.ts"
+import type { Memoization } from "#properties/harness/engine/search/composition/memoization.ts"
+import { absent, keyOfNumbers, memo, type Pool } from "#properties/harness/engine/search/composition/pool.ts"
+import { placementTable, resourceOf, tableOf } from "#properties/harness/engine/search/composition/reads.ts"
 import type { Row, Rows } from "#properties/harness/engine/search/composition/rows.ts"
 import type { Symmetry } from "#properties/harness/engine/search/composition/symmetry.ts"
 
-/** A mover that remembers its commits until its process has observed them. */
-export interface Author {
-  readonly id: number
-  readonly name: string
-  readonly process: Process
-}
-
 interface History {
+  readonly name: string
   readonly rows: ReadonlyArray<Row>
-  /** One entry for each column after the first. */
-  readonly authors: ReadonlyArray<Author | undefined>
-  /** For each of `processes`, the column that its cache has reached. */
+  /** For each column after the first: the mover that remembers the commit, until its process has observed it. */
+  readonly authors: ReadonlyArray<Mover | undefined>
+  /** For each process, the column that its cache has reached. */
   readonly cursors: ReadonlyArray<number>
 }
 
 export interface Table extends History {
   readonly id: number
-  /** By column. */
-  readonly readings: Array<Reading | undefined>
-  /** What its caller has computed from it, under keys of its own. */
-  readonly outcomes: Map<number, Outcome | null>
 }
 
-/** The objects of one column. Many tables share one. */
-export interface Snapshot {
-  readonly id: number
-  /** Each has a name. */
-  readonly objects: ReadonlyArray<Stored>
-  readonly unobserved: ReadonlyArray<Unobserved>
-}
+/** The tables that have a row, in the order of their names. */
+export type Store = ReadonlyArray<Table>
 
-interface Reading {
-  readonly snapshot: Snapshot
-  /** The position of each of its objects among the table's rows. */
-  readonly positions: ReadonlyArray<number>
-}
+/** For each lagging table that a mover has read, how many of the last commits it has not observed. */
+export type Behind = ReadonlyArray<{ readonly table: string; readonly commits: number }>
 
 /** An absent version stands for the object's absence. */
 export interface Commit {
@@ -54,151 +45,187 @@ export interface Commit {
   readonly after: Stored | undefined
 }
 
-export interface Outcome {
-  readonly table: Table
-  /** True if it has a commit. */
-  readonly isChange: boolean
+type Requests = ReadonlyArray<Request>
+type Sent = { readonly table: Table; readonly commits: ReadonlyArray<Commit> } | undefined
+
+const none: ReadonlyArray<never> = []
+const noTable: Table = { id: -1, name: "", rows: none, authors: none, cursors: none }
+
+const tableIn = (store: Store, name: string): Table | undefined => store.find((table) => table.name === name)
+
+const withTable = (store: Store, table: Table): Store => {
+  const index = store.findIndex(({ name }) => name === table.name)
+  if (table.rows.length === 0) return index < 0 ? store : store.toSpliced(index, 1)
+  if (index < 0) return [...store, table].sort((a, b) => (a.name < b.name ? -1 : 1))
+  return store[index] === table ? store : store.with(index, table)
 }
 
-export interface Sending {
-  readonly requests: ReadonlyArray<Request>
-  readonly process?: Process | undefined
-  /** The column that the sender has read. */
-  readonly column?: number | undefined
-  readonly author?: Author | undefined
+/** Every version that is stored, or that a cache may show. */
+export const versionsIn = (pool: Pool, store: Store): ReadonlyArray<Stored> => {
+  const versions = new Set<number>()
+  for (const { rows } of store) {
+    for (const { cells } of rows) cells.forEach((cell) => versions.add(cell))
+  }
+  versions.delete(absent)
+  return Array.from(versions, (version) => pool.objectOf(version)!)
 }
-
-const isNameless = (object: Stored): boolean => "generateName" in object.metadata
 
 export class Tables {
-  readonly all: Array<Table> = []
+  readonly processes: ReadonlyArray<Process>
+  readonly #scope: RuleScope
   readonly #rows: Rows
   readonly #lags: ReadonlyArray<number>
   readonly #symmetry: Symmetry | undefined
   readonly #tables = new Map<string, Table>()
-  readonly #snapshots = new Map<string, Snapshot>()
-  /** By the id of a nameless pod, and its position. */
-  readonly #named: Array<Array<Stored | undefined> | undefined> = []
-  /** By the id of a request, and that of the stored version. Null stands for a refusal. */
-  readonly #applied = new Map<number, Map<number, number | null>>()
+  readonly #read: (behind: number, resource: string, table: Table) => Reading
+  readonly #send: (mover: Mover | undefined, behind: number | undefined, requests: Requests, table: Table) => Sent
+  readonly #restart: (process: Process, table: Table) => Table
+  /** Undefined for a refusal. */
+  readonly #apply: (request: Request, before: Stored | undefined) => Commit | undefined
 
-  constructor(rows: Rows, lag: RuleBounds["lag"], symmetry: Symmetry | undefined) {
+  constructor(
+    scope: RuleScope,
+    { memoization, rows, symmetry }: { memoization: Memoization; rows: Rows; symmetry: Symmetry | undefined }
+  ) {
+    const listings = new Listings(rows.pool, memoization)
+    this.processes = [...new Set(scope.movers.flatMap(({ process }) => process ?? []))]
+    this.#scope = scope
     this.#rows = rows
-    this.#lags = processes.map((process) => lag?.[process] ?? 0)
+    this.#lags = this.processes.map((process) => scope.lag?.[process] ?? 0)
     this.#symmetry = symmetry
+    this.#read = memoization.byArguments((behind: number, resource: string, table: Table) =>
+      listings.read(table, table.authors.length - behind, resource)
+    )
+    this.#send = memoization.byArguments(this.#afterRequests.bind(this))
+    this.#restart = memoization.byArguments(this.#afterRestart.bind(this))
+    const mayKeepNames = !isSymmetric(scope)
+    this.#apply = memoization.byArguments((request: Request, before: Stored | undefined) => {
+      const result = apply(before, withStoredNames(request))
+      if (result.isRefused) return undefined
+      if (mayKeepNames && result.object !== undefined) refuseKeptNames(result.object, listings.viewedNames)
+      return { before, after: result.object && rows.pool.shared(result.object) }
+    })
   }
 
-  first(objects: ReadonlyArray<Stored>): Table {
-    const rows = objects.map((object) => this.#rows.of([this.#rows.pool.idOf(object)]))
-    return this.of({ rows, authors: [], cursors: processes.map(() => 0) })
+  storeOf(objects: ReadonlyArray<Stored>): Store {
+    const byTable = groupBy(objects, (object) => tableOf(resourceOf(object)))
+    return Array.from(byTable, ([name, own]) => this.#withoutHistory(name, own)).reduce(withTable, [])
   }
 
   /** Forgets what no cache can show any more. */
   of(history: History): Table {
+    const { name } = history
     const last = history.authors.length
     const reached = history.cursors.map((cursor, index) => Math.max(cursor, last - this.#lags[index]!))
-    const first = Math.min(...reached)
-    const kept = history.rows.map((row) => this.#rows.trimmed(row, first)).filter(({ exists }) => exists)
-    const rows = (this.#symmetry?.canonical(kept) ?? kept).sort((a, b) => a.id - b.id)
+    const first = Math.min(last, ...reached)
+    const kept = history.rows.map((row) => this.#rows.trimmed(row, first)).filter(({ kind }) => kind !== undefined)
+    const rows = name === placementTable && this.#symmetry ? this.#symmetry.canonical(kept) : kept
+    rows.sort((a, b) => a.id - b.id)
     const cursors = reached.map((cursor) => cursor - first)
     const authors = history.authors
       .slice(first)
-      .map((author, index) => (author && index >= cursors[processes.indexOf(author.process)]! ? author : undefined))
-    let key = `${cursors.join()};`
-    for (const author of authors) key += `${author?.id};`
-    for (const { id } of rows) key += String.fromCharCode(id & 0xffff, id >>> 16)
-    return memo(this.#tables, key, () => {
-      const table = { id: this.all.length, rows, authors, cursors, readings: [], outcomes: new Map() }
-      this.all.push(table)
-      return table
-    })
+      .map((author, index) => (author && index >= cursors[this.#cursorOf(author)]! ? author : undefined))
+    const numbers = [authors.length, ...cursors]
+    for (const author of authors) numbers.push(author === undefined ? 0 : 1 + this.#scope.movers.indexOf(author))
+    for (const { id } of rows) numbers.push(id)
+    const key = rows.length === 0 ? name : keyOfNumbers(numbers)
+    return memo(this.#tables, key, () => ({ id: this.#tables.size, name, rows, authors, cursors }))
   }
 
-  snapshot(table: Table, column = table.authors.length): Snapshot {
-    return this.#reading(table, column).snapshot
+  /** The objects of the resource without the last `behind` commits of their table. */
+  read(store: Store, resource: string, behind = 0): Reading {
+    return this.#read(behind, resource, tableIn(store, tableOf(resource)) ?? noTable)
   }
 
-  /** Null if the API server refuses one of the requests. */
-  send(table: Table, sending: Sending, onCommit: (commit: Commit) => void): Outcome | null {
-    const { author, column = table.authors.length, process, requests } = sending
-    const { pool } = this.#rows
-    const cursors = table.cursors.map((cursor, index) =>
-      processes[index] === process && sending.column !== undefined ? column : cursor
-    )
-    const authors = [...table.authors]
-    let { rows } = table
-    for (const request of requests) {
-      const position = this.#positionOf(table, column, request)
-      const before = position === undefined ? absent : rows[position]!.latest
-      const after = this.#apply(before, request)
-      if (after === null) return null
-      if (after === before) continue
-      onCommit({ before: pool.objectOf(before), after: pool.objectOf(after) })
-      const next = rows.map((row, index) => this.#rows.extended(row, index === position ? after : row.latest))
-      if (position === undefined) next.push(this.#rows.of([...authors.map(() => absent), absent, after]))
-      rows = next
-      authors.push(author)
+  /** How many of the table's commits the mover's cache may lack. */
+  lagOf(store: Store, name: string, mover: Mover): number {
+    const table = mover.process === undefined ? undefined : tableIn(store, name)
+    return table === undefined ? 0 : table.authors.length - table.cursors[this.#cursorOf(mover)]!
+  }
+
+  /** `requests` are by table. Undefined if the API server refuses one of them. */
+  send(
+    before: Store,
+    requests: ReadonlyMap<string, Requests>,
+    mover: Mover | undefined,
+    behind: Behind = none
+  ): { readonly store: Store; readonly commits: ReadonlyArray<Commit> } | undefined {
+    let store = before
+    let commits: ReadonlyArray<Commit> = none
+    for (const [name, own] of requests) {
+      const lacking = behind.find(({ table }) => table === name)?.commits
+      const sent = this.#send(mover, lacking, own, tableIn(store, name) ?? this.#withoutHistory(name, none))
+      if (sent === undefined) return undefined
+      store = withTable(store, sent.table)
+      commits = commits.length === 0 ? sent.commits : [...commits, ...sent.commits]
     }
-    return { table: this.of({ rows, authors, cursors }), isChange: rows !== table.rows }
+    // A cache never goes back, so a read also changes its table.
+    for (const { commits: lacking, table } of behind) {
+      if (!requests.has(table))
+        store = withTable(store, this.#send(mover, lacking, none, tableIn(store, table)!)!.table)
+    }
+    return { store, commits }
   }
 
-  /** The table after a process has started again. */
-  restarted(table: Table, process: Process, hasStaleRelist: boolean): Table {
-    const isRelisted = (index: number): boolean => processes[index] === process && !hasStaleRelist
+  /** The store after a process has started again. It is the same object if the process has lost nothing. */
+  restarted(store: Store, process: Process): Store {
+    return store.map((table) => this.#restart(process, table)).reduce(withTable, store)
+  }
+
+  caughtUp(store: Store, name: string): Store {
+    const table = tableIn(store, name)!
+    return withTable(store, this.of({ ...table, cursors: table.cursors.map(() => table.authors.length) }))
+  }
+
+  #cursorOf({ process }: Mover): number {
+    return this.processes.indexOf(process!)
+  }
+
+  #withoutHistory(name: string, objects: ReadonlyArray<Stored>): Table {
+    const rows = objects.map((object) => this.#rows.of([this.#rows.pool.idOf(object)]))
+    return this.of({ name, rows, authors: [], cursors: this.processes.map(() => 0) })
+  }
+
+  #afterRestart(process: Process, table: Table): Table {
+    const isRelisted = (index: number): boolean => this.processes[index] === process && !this.#scope.hasStaleRelist
     return this.of({
-      rows: table.rows,
+      ...table,
       authors: table.authors.map((author) => (author?.process === process ? undefined : author)),
       cursors: table.cursors.map((cursor, index) => (isRelisted(index) ? table.authors.length : cursor))
     })
   }
 
-  /** The row that the request is about. A nameless pod is found by the name that its sender has seen. */
-  #positionOf(table: Table, column: number, { target, verb }: Request): number | undefined {
-    if (isNameless(target) && verb === "create") return undefined
-    const { positions, snapshot } = this.#reading(table, isNameless(target) ? column : table.authors.length)
-    const key = keyOf(target)
-    return positions[snapshot.objects.findIndex((object) => object.kind === target.kind && keyOf(object) === key)]
-  }
-
-  #apply(stored: number, request: Request): number | null {
+  #afterRequests(mover: Mover | undefined, behind: number | undefined, requests: Requests, table: Table): Sent {
     const { pool } = this.#rows
-    const results = memo(this.#applied, pool.idOf(request), () => new Map<number, number | null>())
-    return memo(results, stored, () => {
-      const result = apply(pool.objectOf(stored), request)
-      return result.isRefused ? null : pool.idOf(result.object)
-    })
-  }
-
-  #withName(id: number, position: number): Stored | undefined {
-    const object = this.#rows.pool.objectOf(id)
-    if (object === undefined || !isNameless(object)) return object
-    const named = (this.#named[id] ??= [])
-    const name = `${object.metadata.name}${position}`
-    return (named[position] ??= patched(object, { metadata: { name, uid: name } }))
-  }
-
-  #reading(table: Table, column: number): Reading {
-    const known = table.readings[column]
-    if (known !== undefined) return known
-    const { authors, rows } = table
-    const cellOf = (position: number, at = column): number => rows[position]!.cells[at]!
-    const positions = [...rows.keys()].filter((row) => cellOf(row) !== absent).sort((a, b) => cellOf(a) - cellOf(b))
-    const unobserved: Array<Unobserved> = []
-    let key = positions.map((position) => cellOf(position)).join()
-    for (let at = column; at < authors.length; at++) {
-      const author = authors[at]
-      if (author === undefined) continue
-      const row = rows.findIndex(({ cells }) => cells[at] !== cells[at + 1])
-      const position = positions.includes(row) ? positions.indexOf(row) : positions.length + at
-      const before = this.#withName(cellOf(row, at), position)
-      unobserved.push({ author: author.name, before, after: this.#withName(cellOf(row, at + 1), position) })
-      key += `;${author.id},${position},${cellOf(row, at)},${cellOf(row, at + 1)}`
+    const authors = [...table.authors]
+    const commits: Array<Commit> = []
+    let { cursors, rows } = table
+    if (behind !== undefined) cursors = cursors.with(this.#cursorOf(mover!), authors.length - behind)
+    for (const request of requests) {
+      const position = this.#positionOf(table, behind ?? 0, request)
+      const commit = this.#apply(request, position === undefined ? undefined : pool.objectOf(rows[position]!.latest))
+      if (commit === undefined) return undefined
+      if (commit.after === commit.before) continue
+      const after = pool.idOf(commit.after)
+      const next = rows.map((row, index) => this.#rows.extended(row, index === position ? after : row.latest))
+      if (position === undefined) next.push(this.#rows.of([...authors.map(() => absent), absent, after]))
+      rows = next
+      authors.push(mover?.remembers === true ? mover : undefined)
+      commits.push(commit)
     }
-    const snapshot = memo(this.#snapshots, key, () => ({
-      id: this.#snapshots.size,
-      objects: positions.map((position, index) => this.#withName(cellOf(position), index)!),
-      unobserved
-    }))
-    return (table.readings[column] = { snapshot, positions })
+    return { table: this.of({ name: table.name, rows, authors, cursors }), commits: commits.slice() }
+  }
+
+  /** The row that the request is about. An anonymous object is found by the name that its sender has seen. */
+  #positionOf(table: Table, behind: number, { target, verb }: Request): number | undefined {
+    if (isAnonymous(target) && verb === "create") return undefined
+    const { listing, rows } = this.#read(isAnonymous(target) ? behind : 0, resourceOf(target), table)
+    const index = listing.objects.findIndex(
+      (object) => object.metadata.name === target.metadata.name && keyOf(object) === keyOf(target)
+    )
+    if (index < 0) return undefined
+    // Equal rows are adjacent in both lists.
+    const row = rows[index]!
+    return table.rows.indexOf(row) + index - rows.indexOf(row)
   }
 }

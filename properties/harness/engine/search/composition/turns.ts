@@ -4,6 +4,8 @@ import { controllerOf } from "#model/controller.ts"
 import { targetOf } from "#model/controllers/daemon-set/view.ts"
 import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Turn } from "#model/events/steps.ts"
+import { isRecord } from "#model/objects/custom-schema.ts"
+import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isReady } from "#model/pod/phase.ts"
 import { turnText } from "#properties/harness/engine/run/script/narration.ts"
@@ -58,9 +60,32 @@ const commitText = (commit: LabelledCommit, step: PathStep): string => {
   return `Node ${label} has Ready=${readyOf(after)}, and the taints [${taints.join(", ")}]`
 }
 
+/** Each is "PATH is VALUE" or "PATH is removed". */
+const changedFields = (before: unknown, after: unknown, path: ReadonlyArray<string>): ReadonlyArray<string> => {
+  if (equal(before, after)) return []
+  if (after === undefined) return [`${path.join(".")} is removed`]
+  if (!isRecord(after)) return [`${path.join(".")} is ${JSON.stringify(after)}`]
+  const earlier = isRecord(before) ? before : {}
+  return Object.keys({ ...earlier, ...after }).flatMap((key) => changedFields(earlier[key], after[key], [...path, key]))
+}
+
+/** A user's controller may write any field. */
+const fieldsText = ({ after, before, label }: LabelledCommit): string => {
+  const object = `${(before ?? after)!.kind.split(".")[0]} ${label}`
+  if (before === undefined) return `${object} is created`
+  if (after === undefined) return `${object} is removed`
+  if (hasDeletionTimestamp(after as Pod) && !hasDeletionTimestamp(before as Pod)) return `${object} is terminating`
+  return `in ${object}, ${changedFields(before, after, []).join(", ")}`
+}
+
 export const pathStepText = (step: PathStep): string => {
-  if (step.crashed !== undefined) return `the ${step.crashed} crashes`
-  if (step.change !== undefined) return step.change.says
-  const stale = step.behind.some((commits = 0) => commits > 0) ? ", from a stale cache" : ""
-  return `${step.mover!.name}${stale}: ${step.commits.map((commit) => commitText(commit, step)).join("; ")}`
+  const { behind, caughtUp, change, commits, crashed, mover, says } = step
+  if (crashed !== undefined) return `the ${crashed} crashes`
+  if (caughtUp !== undefined) return `the caches of ${caughtUp} catch up`
+  if (change !== undefined) return change.says
+  const stale = behind.filter((entry) => entry.commits > 0).map(({ table }) => table)
+  const view = stale.length === 0 ? "" : `, from a stale cache of ${stale.join(" and ")}`
+  const parts =
+    says === undefined ? commits.map((commit) => commitText(commit, step)) : [says, ...commits.map(fieldsText)]
+  return `${mover!.name}${view}: ${parts.join("; ")}`
 }

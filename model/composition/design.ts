@@ -1,0 +1,134 @@
+/** Puts a user's own design into a scope of the rules: a custom resource, a controller, or a changed rule. */
+import type { AnyStateMachine, EventFromLogic } from "xstate"
+import type { Cache } from "#model/caches.ts"
+import { type Mover, moverOf, type Observed, type Steps } from "#model/composition/mover.ts"
+import { type CustomKind, type CustomObject, isCustomKind } from "#model/composition/requests.ts"
+import { type Condition, type DescribedGuard, guardOf } from "#model/described.ts"
+import { type ChartMemory, initialMemoryOf, syncFor } from "#model/internal/chart-steps.ts"
+import { metadataOf, referenceTo } from "#model/internal/new-objects.ts"
+import type { ApiObject, Objects, Resource } from "#model/kinds.ts"
+import type { GivenPodSpec, Pod } from "#model/objects/pod.ts"
+import { defaultPodSpec, qosClassOf } from "#model/objects/pod/defaults.ts"
+import type { AnyWrite } from "#model/specification.ts"
+
+/** The metadata of a new object in the namespace `default`. It needs a name or a generateName. */
+interface Identity extends Partial<Pick<Pod["metadata"], "annotations" | "finalizers" | "labels">> {
+  readonly name?: string
+  readonly generateName?: string
+  /** The object that controls it. */
+  readonly owner?: ApiObject | CustomObject
+}
+
+const metadataFor = ({ generateName, name, owner, ...others }: Identity): Pod["metadata"] => {
+  if ((name ?? generateName) === undefined) throw new Error("a new object needs a name or a generateName")
+  return {
+    ...others,
+    ...metadataOf(name ?? generateName!, "default"),
+    ...(name === undefined && { generateName: generateName! }),
+    ...(owner !== undefined && { ownerReferences: [referenceTo(owner as ApiObject)] })
+  }
+}
+
+/** A new pod with the API server's defaults. It has one container unless `spec` gives others. */
+export const podWith = ({ spec: given, ...identity }: Identity & { readonly spec?: Partial<GivenPodSpec> }): Pod => {
+  const spec = defaultPodSpec({ containers: [{ name: "main", image: "web:1" }], ...given })
+  const status = { phase: "Pending", qosClass: qosClassOf(spec) }
+  return { apiVersion: "v1", kind: "Pod", metadata: metadataFor(identity), spec, status } as Pod
+}
+
+export interface CustomResource<Spec, Status> {
+  readonly kind: CustomKind
+  /** Returns a new object, for a scope's `objects` or for a create. */
+  object(fields: Identity & { readonly spec?: Spec; readonly status?: Status }): CustomObject<Spec, Status>
+  /** Returns the objects of this resource, as `objects.pods` does for pods. */
+  in(objects: Observed): Cache<CustomObject<Spec, Status>>
+}
+
+/** `kind` includes the group, as in "Database.example.com". */
+export const customResource = <Spec extends object = object, Status extends object = object>(
+  kind: CustomKind
+): CustomResource<Spec, Status> => {
+  if (!isCustomKind(kind)) throw new Error(`the custom kind ${kind} needs a group, as in "${kind}.example.com"`)
+  const apiVersion = `${kind.slice(kind.indexOf(".") + 1)}/v1`
+  return {
+    kind,
+    object: ({ spec = {} as Spec, status = {} as Status, ...identity }) => ({
+      apiVersion,
+      kind,
+      metadata: metadataFor(identity),
+      spec,
+      status
+    }),
+    in: (objects) => Reflect.get(objects, kind)
+  }
+}
+
+type Subjects = Resource | CustomResource<object, object>
+type SubjectOf<Of> =
+  Of extends CustomResource<infer Spec, infer Status> ? CustomObject<Spec, Status> : Objects[Of & Resource]
+
+export interface Controller<Of extends Subjects, Chart extends AnyStateMachine> {
+  /** A noun without an article, such as "operator". */
+  readonly name: string
+  /** Controllers of one process share their caches, and crash together (default: the name). */
+  readonly process?: string
+  /** Each object of this resource has its own instance of the chart. */
+  readonly of: Of
+  /** Its state and context are the controller's memory. A transition may emit one request. */
+  readonly chart: Chart
+  /** The events that the chart may get next. `objects` and `subject` come from the controller's caches. */
+  readonly events: (objects: Observed, subject: SubjectOf<Of>) => Iterable<EventFromLogic<Chart>>
+}
+
+const naming = <Result>(name: string, compute: () => Result): Result => {
+  try {
+    return compute()
+  } catch (cause) {
+    throw new Error(`the controller "${name}": ${cause instanceof Error ? cause.message : String(cause)}`, { cause })
+  }
+}
+
+export const controller = <Of extends Subjects, Chart extends AnyStateMachine>(given: Controller<Of, Chart>): Mover => {
+  const { chart, events, name, of, process = name } = given
+  const missing = (["name", "of", "chart", "events"] as const).find((field) => given[field] === undefined)
+  if (missing !== undefined) throw new Error(`a controller needs the field ${missing}`)
+  return {
+    name: `the ${name}`,
+    process,
+    of: typeof of === "string" ? of : of.kind,
+    initialMemory: naming(name, () => initialMemoryOf(chart)),
+    syncs: (objects, subject: ApiObject, memory) => {
+      const situation = { objects, subject: subject.metadata.name, memory: memory as ChartMemory }
+      return naming(name, () =>
+        [...events(objects, subject as SubjectOf<Of>)].flatMap((event) => syncFor(chart, event, situation) ?? [])
+      )
+    }
+  }
+}
+
+const replacedIn = (chart: AnyStateMachine, name: string, condition: Condition<never, never>): AnyStateMachine => {
+  const guards = Object.entries(chart.implementations.guards as Record<string, Partial<DescribedGuard<never, never>>>)
+  const replaced = guards.flatMap(([guard, { rule = {} }]) =>
+    name in rule ? [[guard, guardOf({ ...rule, [name]: condition })] as const] : []
+  )
+  return chart.provide({ guards: Object.fromEntries(replaced) })
+}
+
+/** Replaces the condition of this name in the movers' rules. A mover waits while its new rules allow no write. */
+export const withCondition = <View, Write>(
+  movers: ReadonlyArray<Mover>,
+  name: string,
+  condition: Condition<View, Write>
+): ReadonlyArray<Mover> => {
+  const known = new Set(movers.flatMap(({ conditions = [] }) => [...conditions]))
+  if (!known.has(name)) {
+    throw new Error(`no rule has the condition "${name}"; the conditions are ${[...known].toSorted().join(", ")}`)
+  }
+  return movers.map((mover) => {
+    if (mover.conditions?.has(name) !== true) return mover
+    // Only `moverOf` gives a mover conditions, and it keeps the fields of its argument.
+    const steps = mover as Mover & Steps<unknown, AnyWrite>
+    const chart = replacedIn(steps.specification.chart, name, condition)
+    return moverOf({ ...steps, specification: { ...steps.specification, chart }, isWaiting: () => true })
+  })
+}

@@ -1,0 +1,41 @@
+/** What the movers remember of their subjects. A memory ends with its process, or when no cache shows its subject. */
+import type { Mover, Process } from "#model/composition/mover.ts"
+import type { Stored } from "#model/composition/requests.ts"
+import { keyOf } from "#model/kinds.ts"
+import type { Pool } from "#properties/harness/engine/search/composition/pool.ts"
+import { type Store, versionsIn } from "#properties/harness/engine/search/composition/tables.ts"
+
+interface Memory {
+  readonly process: Process | undefined
+  readonly subject: string
+  readonly value: object
+}
+
+/** By mover and subject. A mover's initial memory has no entry. */
+export type Memories = Readonly<Record<string, Memory>>
+
+const subjectKey = (subject: Stored): string => `${subject.kind} ${keyOf(subject)}`
+const entryKey = (mover: Mover, subject: Stored): string => `${mover.name}: ${subjectKey(subject)}`
+
+const filtered = (memories: Memories, isKept: (memory: Memory) => boolean): Memories =>
+  Object.fromEntries(Object.entries(memories).filter(([, memory]) => isKept(memory)))
+
+export const recalled = (memories: Memories, mover: Mover, subject: Stored): object | undefined =>
+  mover.initialMemory && (memories[entryKey(mover, subject)]?.value ?? mover.initialMemory)
+
+export const stored = (pool: Pool, memories: Memories, mover: Mover, subject: Stored, value: object): Memories => {
+  const key = entryKey(mover, subject)
+  const { [key]: _, ...others } = memories
+  if (pool.idOf(value) === pool.idOf(mover.initialMemory)) return pool.shared(others)
+  const memory = { process: mover.process, subject: subjectKey(subject), value: pool.shared(value) }
+  return pool.shared({ ...others, [key]: memory })
+}
+
+export const withoutProcess = (memories: Memories, crashed: Process): Memories =>
+  filtered(memories, ({ process }) => process !== crashed)
+
+export const ofExistingSubjects = (pool: Pool, memories: Memories, store: Store): Memories => {
+  if (Object.keys(memories).length === 0) return memories
+  const existing = new Set(versionsIn(pool, store).map(subjectKey))
+  return pool.shared(filtered(memories, ({ subject }) => existing.has(subject)))
+}

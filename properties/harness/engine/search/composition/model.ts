@@ -1,0 +1,209 @@
+/**
+ * A scope of the rules as a transition system: its initial state, the actions in a state, and the next state.
+ * Memoization and the reductions are passed in. None of them changes a verdict.
+ */
+import type { Mover, Observed, Process, Sync } from "#model/composition/mover.ts"
+import type { Request, Stored } from "#model/composition/requests.ts"
+import type { Change, Moment, RuleScope } from "#model/composition/scope.ts"
+import { groupBy } from "#properties/framework/group-by.ts"
+import { withGeneratedNames } from "#properties/harness/engine/search/composition/generated-names.ts"
+import type { Memoization } from "#properties/harness/engine/search/composition/memoization.ts"
+import * as memory from "#properties/harness/engine/search/composition/memories.ts"
+import { keyOfNumbers, type Pool } from "#properties/harness/engine/search/composition/pool.ts"
+import { type Read, resourceOf, tableOf } from "#properties/harness/engine/search/composition/reads.ts"
+import type { Rows } from "#properties/harness/engine/search/composition/rows.ts"
+import type { Symmetry } from "#properties/harness/engine/search/composition/symmetry.ts"
+import { type Behind, type Commit, type Store, Tables } from "#properties/harness/engine/search/composition/tables.ts"
+import { forEachView, isStale } from "#properties/harness/engine/search/composition/views.ts"
+
+export interface State {
+  /** The stored objects, and the earlier versions that a cache may still show. */
+  readonly store: Store
+  readonly memories: memory.Memories
+  /** For each sequence of changes, how many have been made. */
+  readonly done: ReadonlyArray<number>
+  readonly crashes: number
+}
+
+/** A mover acts on one subject, in one of the views that its caches may give it. */
+export interface SyncAction {
+  readonly type: "sync"
+  readonly mover: Mover
+  readonly subject: Stored
+  readonly behind: Behind
+  readonly sync: Sync
+}
+
+export type Action =
+  | SyncAction
+  | { readonly type: "change"; readonly sequence: number; readonly change: Change }
+  | { readonly type: "crash"; readonly process: Process }
+  /** Every cache of the table reaches its last commit. */
+  | { readonly type: "catch-up"; readonly table: string }
+
+export interface Step {
+  readonly action: Action
+  readonly to: State
+  readonly commits: ReadonlyArray<Commit>
+  /** True if the API server refused the request, and only the mover's memory changed. */
+  readonly isRefused?: boolean
+}
+
+export interface ModelOptions {
+  readonly rows: Rows
+  readonly memoization: Memoization
+  readonly symmetry: Symmetry | undefined
+  /** See anonymity.ts. */
+  readonly isAnonymous: boolean
+  /**
+   * A sync may always read the last commit, so a catch-up leads to no other objects, and matters only to fairness.
+   * Unless this is true, it is an action only where every sync needs a stale cache.
+   */
+  readonly hasAllCatchUps: boolean
+}
+
+export type OfState<Result> = (state: State, isQuiescent: boolean) => Result
+
+const noRequests: ReadonlyArray<Request> = []
+
+export class RuleModel {
+  readonly scope: RuleScope
+  readonly options: ModelOptions
+  readonly tables: Tables
+  readonly initial: State
+  readonly #pool: Pool
+  readonly #decide: (read: Read, mover: Mover, remembered: object | undefined, subject: Stored) => ReadonlyArray<Sync>
+  readonly #changesIn: OfState<ReadonlyArray<Action>>
+  readonly #byTable: (requests: ReadonlyArray<Request>) => ReadonlyMap<string, ReadonlyArray<Request>>
+
+  constructor(scope: RuleScope, options: ModelOptions) {
+    const { memoization, rows } = options
+    const { pool } = rows
+    this.scope = scope
+    this.options = options
+    this.tables = new Tables(scope, options)
+    this.#pool = pool
+    const creations = scope.objects.map((target): Request => ({ verb: "create", target }))
+    const named = options.isAnonymous ? creations : withGeneratedNames(pool, { store: [], memories: {} }, creations)
+    this.initial = {
+      store: this.tables.storeOf(named.map(({ target }) => target)),
+      memories: pool.shared({}),
+      done: pool.shared(scope.sequences.map(() => 0)),
+      crashes: 0
+    }
+    this.#decide = memoization.byReads((objects, mover: Mover, remembered: object | undefined, subject: Stored) =>
+      Array.from(mover.syncs(objects, subject as never, remembered), (sync) => pool.shared(sync))
+    )
+    this.#changesIn = this.ofState((moment) =>
+      scope.sequences.flatMap((all, sequence) => {
+        const changes = all[moment.done[sequence]!]?.(moment) ?? []
+        return changes.map((change): Action => ({ type: "change", sequence, change: pool.shared(change) }))
+      })
+    )
+    this.#byTable = memoization.byArguments((requests: ReadonlyArray<Request>) =>
+      groupBy(requests, ({ target }) => tableOf(resourceOf(target)))
+    )
+  }
+
+  /** The actions that have a next state. The syncs come first, because a change may wait until there is none. */
+  stepsFrom(state: State): ReadonlyArray<Step> {
+    const syncs = this.#stepsOf(state, this.#syncsIn(state))
+    const others = [
+      ...this.#changesIn(state, syncs.length === 0),
+      ...this.#crashesIn(state),
+      ...this.#catchUpsIn(state, syncs)
+    ]
+    return syncs.concat(this.#stepsOf(state, others))
+  }
+
+  /** Undefined if the action is refused, or changes nothing. */
+  next(state: State, action: Action): Step | undefined {
+    switch (action.type) {
+      case "sync":
+        return this.#afterSync(state, action)
+      case "change": {
+        const sent = this.#send(state, action.change.requests)
+        if (sent === undefined || sent.commits.length === 0) return undefined
+        const done = this.#pool.shared(state.done.with(action.sequence, state.done[action.sequence]! + 1))
+        return { action, to: this.#withStore({ ...state, done }, sent.store), commits: sent.commits }
+      }
+      case "crash": {
+        const store = this.tables.restarted(state.store, action.process)
+        const memories = this.#pool.shared(memory.withoutProcess(state.memories, action.process))
+        if (store === state.store && memories === state.memories) return undefined
+        return { action, to: this.#withStore({ ...state, memories, crashes: state.crashes + 1 }, store), commits: [] }
+      }
+      case "catch-up":
+        return { action, to: this.#withStore(state, this.tables.caughtUp(state.store, action.table)), commits: [] }
+    }
+  }
+
+  /** Two states have the same fingerprint only if they are equal. */
+  fingerprint({ crashes, done, memories, store }: State): string {
+    const numbers = [crashes, this.#pool.idOf(done), this.#pool.idOf(memories)]
+    for (const table of store) numbers.push(table.id)
+    return keyOfNumbers(numbers)
+  }
+
+  /** Turns a function of a moment, such as a property, into one of a state. */
+  ofState<Result>(compute: (moment: Moment) => Result): OfState<Result> {
+    const ofReads = this.options.memoization.byReads((objects: Observed, done: State["done"], isQuiescent: boolean) =>
+      compute({ objects, done, isQuiescent })
+    )
+    return ({ done, store }, isQuiescent) =>
+      ofReads((resource) => this.tables.read(store, resource).listing, done, isQuiescent)
+  }
+
+  #stepsOf(state: State, actions: ReadonlyArray<Action>): ReadonlyArray<Step> {
+    return actions.map((action) => this.next(state, action)).filter((step) => step !== undefined)
+  }
+
+  #syncsIn({ memories, store }: State): ReadonlyArray<Action> {
+    const actions: Array<Action> = []
+    for (const mover of this.scope.movers) {
+      forEachView(this.tables, store, mover, (subject, view) => {
+        const syncs = this.#decide(view.read, mover, memory.recalled(memories, mover, subject), subject)
+        for (const sync of syncs) actions.push({ type: "sync", mover, subject, behind: view.behind, sync })
+      })
+    }
+    return actions
+  }
+
+  #crashesIn({ crashes }: State): ReadonlyArray<Action> {
+    if (crashes >= (this.scope.crashes ?? 0)) return []
+    return this.tables.processes.map((process) => ({ type: "crash", process }))
+  }
+
+  #catchUpsIn({ store }: State, syncs: ReadonlyArray<Step>): ReadonlyArray<Action> {
+    const areAllStale = syncs.length > 0 && syncs.every(({ action }) => isStale((action as SyncAction).behind))
+    if (!areAllStale && !this.options.hasAllCatchUps) return []
+    return store.filter(({ authors }) => authors.length > 0).map(({ name }) => ({ type: "catch-up", table: name }))
+  }
+
+  #afterSync(state: State, action: SyncAction): Step | undefined {
+    const { mover, subject, sync } = action
+    const sent = this.#send(state, sync.requests, action)
+    const isRefused = sent === undefined
+    const remembered = isRefused ? sync.ifRefused?.memory : sync.memory
+    const memories =
+      remembered === undefined ? state.memories : memory.stored(this.#pool, state.memories, mover, subject, remembered)
+    const commits = sent?.commits ?? []
+    if (commits.length === 0 && memories === state.memories) return undefined
+    const { store } = sent ?? this.#send(state, noRequests, action)!
+    return { action, to: this.#withStore({ ...state, memories }, store), commits, isRefused }
+  }
+
+  /** Undefined if the API server refuses one of the requests. */
+  #send(
+    state: State,
+    given: ReadonlyArray<Request>,
+    sender?: SyncAction
+  ): { readonly store: Store; readonly commits: ReadonlyArray<Commit> } | undefined {
+    const requests = this.options.isAnonymous ? given : withGeneratedNames(this.#pool, state, given)
+    return this.tables.send(state.store, this.#byTable(requests), sender?.mover, sender?.behind)
+  }
+
+  #withStore({ crashes, done, memories }: State, store: Store): State {
+    return { store, memories: memory.ofExistingSubjects(this.#pool, memories, store), done, crashes }
+  }
+}

@@ -1,0 +1,136 @@
+/** How each kind of property is checked in one state and its steps. */
+import type { Judgement } from "#model/composition/mover.ts"
+import type { LeadsToProperty, RuleProperty, StateProperty, UpdateProperty } from "#model/composition/scope.ts"
+import type { OfState, RuleModel, State, Step } from "#properties/harness/engine/search/composition/model.ts"
+import type { Commit } from "#properties/harness/engine/search/composition/tables.ts"
+
+/** The bits of a state's mark in the graph. */
+const premise = 1
+export const goal = 2
+
+export interface Failure {
+  readonly problem: string
+  /** If a step is wrong: its next state, and what distinguishes it from other steps to that state. */
+  readonly to?: State
+  readonly isWrong?: (step: Step) => boolean
+}
+
+export interface Monitor {
+  readonly property: RuleProperty
+  /** The states or steps that the property has applied to. */
+  premises: number
+  visit(state: State, steps: ReadonlyArray<Step>): Failure | undefined
+  /** `marks` has one entry for each visit. */
+  readonly liveness?: { readonly marks: ReadonlyArray<number>; readonly problem: OfState<string> }
+}
+
+const hasNoSync = (steps: ReadonlyArray<Step>): boolean => steps[0]?.action.type !== "sync"
+
+const standingIn = (model: RuleModel, { applies, problem }: StateProperty): OfState<"unconcerned" | "met" | "unmet"> =>
+  model.ofState((moment) => {
+    if (applies !== undefined && !applies(moment)) return "unconcerned"
+    return problem(moment) === undefined ? "met" : "unmet"
+  })
+
+const problemIn = (model: RuleModel, { id, problem }: StateProperty): OfState<string> =>
+  model.ofState((moment) => {
+    const found = problem(moment)
+    if (typeof found === "string") return found
+    throw new TypeError(`the function problem of ${id} returned ${String(found)}; expected a string or undefined`)
+  })
+
+const stateMonitor = (model: RuleModel, property: StateProperty): Monitor => {
+  const standingOf = standingIn(model, property)
+  const problem = problemIn(model, property)
+  const isLiveness = property.kind === "eventually"
+  const marks: Array<number> = []
+  return {
+    property,
+    premises: 0,
+    ...(isLiveness && { liveness: { marks, problem } }),
+    visit(state, steps) {
+      const isQuiescent = hasNoSync(steps)
+      const standing = standingOf(state, isQuiescent)
+      if (standing !== "unconcerned") this.premises++
+      if (isLiveness) marks.push(standing === "unmet" ? premise : goal)
+      const isViolated = standing === "unmet" && (isQuiescent || !isLiveness)
+      return isViolated ? { problem: problem(state, isQuiescent) } : undefined
+    }
+  }
+}
+
+const staysMonitor = (model: RuleModel, property: StateProperty): Monitor => {
+  const standingOf = standingIn(model, property)
+  return {
+    property,
+    premises: 0,
+    visit(state, steps) {
+      if (standingOf(state, hasNoSync(steps)) !== "met") return undefined
+      this.premises++
+      const wrong = steps.find(({ to }) => standingOf(to, false) === "unmet")
+      return wrong && { problem: problemIn(model, property)(wrong.to, false), to: wrong.to }
+    }
+  }
+}
+
+const leadsToMonitor = (model: RuleModel, property: LeadsToProperty): Monitor => {
+  const markOf = model.ofState((moment) => (property.from(moment) ? premise : 0) | (property.to(moment) ? goal : 0))
+  const marks: Array<number> = []
+  const problem: OfState<string> = (_, isQuiescent) =>
+    `${isQuiescent ? "no controller has a step left" : "the last steps repeat for ever"}, and the goal is not reached`
+  return {
+    property,
+    premises: 0,
+    liveness: { marks, problem },
+    visit(state, steps) {
+      const isQuiescent = hasNoSync(steps)
+      const mark = markOf(state, isQuiescent)
+      marks.push(mark)
+      if ((mark & premise) !== 0) this.premises++
+      return mark === premise && isQuiescent ? { problem: problem(state, true) } : undefined
+    }
+  }
+}
+
+const stepMonitor = (property: RuleProperty, casesOf: (step: Step) => ReadonlyArray<Judgement>): Monitor => {
+  const isWrong = (step: Step): boolean =>
+    casesOf(step).some((judged) => judged.property === property.id && judged.problem !== undefined)
+  return {
+    property,
+    premises: 0,
+    visit(_, steps) {
+      for (const step of steps) {
+        for (const { problem, property: id } of casesOf(step)) {
+          if (id !== property.id) continue
+          this.premises++
+          if (problem !== undefined) return { problem, to: step.to, isWrong }
+        }
+      }
+      return undefined
+    }
+  }
+}
+
+const updateMonitor = (model: RuleModel, property: UpdateProperty): Monitor => {
+  const { applies, id, problem } = property
+  const casesOf = model.options.memoization.byArguments(({ after, before }: Commit) =>
+    before && after && applies(before) ? [{ property: id, problem: problem(after) }] : []
+  )
+  return stepMonitor(property, ({ commits }) => commits.flatMap((commit) => casesOf(commit)))
+}
+
+export const monitorOf = (model: RuleModel, property: RuleProperty): Monitor => {
+  switch (property.kind) {
+    case "always":
+    case "eventually":
+      return stateMonitor(model, property)
+    case "stays":
+      return staysMonitor(model, property)
+    case "leadsTo":
+      return leadsToMonitor(model, property)
+    case "update":
+      return updateMonitor(model, property)
+    case "decision":
+      return stepMonitor(property, ({ action }) => (action.type === "sync" ? (action.sync.judgements ?? []) : []))
+  }
+}
