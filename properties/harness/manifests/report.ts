@@ -53,6 +53,7 @@ import { type Origin, originFor, scenarioText } from "#properties/harness/manife
 import type { Property } from "#properties/framework/property.ts"
 import type { FieldUse } from "#properties/harness/manifests/fields/uses.ts"
 import { withFieldGaps } from "#properties/harness/manifests/fields/verdict.ts"
+import { writtenFieldUses } from "#properties/harness/manifests/versions.ts"
 
 export interface Checked {
   readonly result: Result
@@ -212,8 +213,8 @@ const runsText = ({ result, seed }: Checked): string => {
   return `${count(outcomes.length)} (seed ${seed}): the deployment${outcomes.length === 1 ? " alone" : others}`
 }
 
-const fieldUsesOf = ({ prepared, result }: Checked): ReadonlyArray<FieldUse> => [
-  ...(prepared.application.fieldUses ?? []),
+const fieldUsesOf = ({ old, prepared, result }: Checked): ReadonlyArray<FieldUse> => [
+  ...writtenFieldUses({ old, prepared }),
   ...result.runs.filter(({ task }) => !task.steps.some(isUpgrade)).flatMap(({ outcome }) => outcome.fieldUses)
 ]
 

@@ -9,6 +9,8 @@ import {
 import { withStandIns } from "#properties/harness/manifests/application/secrets.ts"
 import { upgradeStep } from "#properties/harness/manifests/application/upgrade-steps.ts"
 import { withAssumedObjects } from "#properties/harness/manifests/assumed-objects.ts"
+import { type FieldUse, isStricter } from "#properties/harness/manifests/fields/uses.ts"
+import { sourceOf } from "#properties/harness/manifests/sources.ts"
 import type { ManifestsFlags } from "#properties/harness/manifests/flags.ts"
 import { ChartRenderer, chartVersion, installed } from "#properties/harness/manifests/helm/chart-input.ts"
 import type { ChartVersion, HelmSettings } from "#properties/harness/manifests/helm/deploy.ts"
@@ -247,6 +249,14 @@ export const readBoth = async (flags: VersionFlags, scratch: () => string): Prom
     const prepared = { ...current.prepared, notes: [...current.prepared.notes, ...paths.notes] }
     return { ...current, prepared, undecided: [...undecided, ...current.undecided] }
   })
+}
+
+/** The fields of the current version, and those of the old one for which an upgrade accepts violations. */
+export const writtenFieldUses = ({ old, prepared }: Pick<Versions, "old" | "prepared">): ReadonlyArray<FieldUse> => {
+  const current = prepared.application.fieldUses ?? []
+  if (old === undefined) return current
+  const accepted = old.application.fieldUses?.filter(isStricter) ?? []
+  return [...current, ...accepted.map((use) => ({ ...use, source: sourceOf(old, use.subject, use.field) }))]
 }
 
 /** What a run deploys before it upgrades to the current version. */

@@ -26,7 +26,7 @@ import { expectationsOf, idOf, whyUnsearchable } from "#properties/harness/manif
 import { isSearchable } from "#properties/harness/manifests/search/scopes.ts"
 import * as summary from "#properties/harness/manifests/search/summary.ts"
 import { placedWarnings, refuseInvalid, tracedSourceOf } from "#properties/harness/manifests/sources.ts"
-import { readVersions, type Versions } from "#properties/harness/manifests/versions.ts"
+import { readVersions, type Versions, writtenFieldUses } from "#properties/harness/manifests/versions.ts"
 import { runnerOf } from "#properties/harness/manifests/worker.ts"
 import type { WorkloadFlags } from "#properties/harness/model-check/flags.ts"
 import { claimKindOf } from "#properties/harness/model-check/rule-scopes.ts"
@@ -282,7 +282,7 @@ export const checkWorkloads = async (flags: WorkloadFlags, context: ModeContext)
       choice
     )
     const report = await reportOf({ flags, versions, plan, searches }, context)
-    const uses = [...(application.fieldUses ?? []), ...outcome.fieldUses]
+    const uses = [...writtenFieldUses(versions), ...outcome.fieldUses]
     return withReleases(withFieldGaps(report, { ...prepared, uses, properties: choice.properties ?? [] }), releases)
   }
   return runnerOf({ application, checksCluster: false, selected }, choice, 1).pipe(

@@ -32,7 +32,7 @@ const questions: Readonly<Record<Step, string>> = {
 }
 
 export const gapText = (subject: string, { field, gap }: FoundGap): string =>
-  `${subject}: ${field} is not modelled, and can decide ${questions[gap.decides]} [${notModelledId}]`
+  `${subject}: ${field} is not modelled, and can decide ${questions[gap.decides]}. ${gap.says} [${notModelledId}]`
 
 /** The guarantees of the whole cluster that need a pod to be admitted, scheduled and started. */
 const ofRunningPods: ReadonlySet<string> = new Set([

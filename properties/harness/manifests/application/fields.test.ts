@@ -16,6 +16,9 @@ const web = (spec = {}, metadata = {}) => ({
 const object = (kind, spec, more = {}) => ({ apiVersion: "v1", kind, metadata: { name: "web" }, spec, ...more })
 const service = (spec = {}) => object("Service", { selector: labels, ports: [{ port: 80 }], ...spec })
 const devices = { resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-card" }] }
+const namespaceSelector = { matchLabels: { "kubernetes.io/metadata.name": "default" } }
+const term = { topologyKey: "kubernetes.io/os", labelSelector: { matchLabels: labels }, namespaceSelector }
+const affinity = { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } }
 
 const written = (...documents) => {
   const file = join(newDirectory(), "input.yaml")
@@ -60,9 +63,6 @@ describe("check -f", () => {
   })
 
   it("reports no violation that the field may have caused", async () => {
-    const namespaceSelector = { matchLabels: { "kubernetes.io/metadata.name": "default" } }
-    const term = { topologyKey: "kubernetes.io/os", labelSelector: { matchLabels: labels }, namespaceSelector }
-    const affinity = { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } }
     expectInconclusive(
       await check([web({ affinity }), service()], "--expect", "available:rollout"),
       "namespaceSelector"
@@ -72,8 +72,20 @@ describe("check -f", () => {
 
 it("model-check -f is inconclusive too", async () => {
   const file = written(web({ resources: { requests: { cpu: "500" } } }))
-  expectInconclusive(await reportOf("model-check", "-f", file), "spec.template.spec.resources")
+  const report = await reportOf("model-check", "-f", file)
+  expectInconclusive(report, "spec.template.spec.resources")
+  expect(report.undecided[0].message).toContain("Pod-level resources count only in quotas")
 })
+
+it.each([["check", ...quick], ["model-check"]])(
+  "%s --from names a field that only the old version has",
+  async (...args) => {
+    const old = written(web({ affinity }))
+    const report = await reportOf(...args, "-f", written(web()), "--from", old)
+    expectInconclusive(report, "namespaceSelector")
+    expect(report.undecided[0].source.file).toBe(old)
+  }
+)
 
 describe("run", () => {
   it("is inconclusive about traffic only if a claim about it was requested", async () => {

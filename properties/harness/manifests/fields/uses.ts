@@ -1,4 +1,5 @@
 /** Finds the fields of an application that are not modelled, and the objects whose claims they can decide. */
+import type { SourceLine } from "#properties/harness/engine/report/report.ts"
 import type { Accepted, ScriptObject } from "#model/events/steps.ts"
 import { decidesPods, type FoundGap, gapsIn } from "#model/objects/fields/gaps.ts"
 import type { Step } from "#model/objects/fields/row.ts"
@@ -14,6 +15,8 @@ export interface FieldUse extends FoundGap {
   readonly subject: string
   /** The objects whose claims the field can decide. */
   readonly affected: ReadonlyArray<string>
+  /** Present for a field of the old version, whose line the current files lack. */
+  readonly source?: SourceLine | undefined
 }
 
 /** The properties that say directly that a step succeeds. */

@@ -21,7 +21,7 @@ export const waivesField = ({ object, property }: Accepted, { affected, gap, sub
   (property === notModelledId || property === claimsOfStep[gap.decides][0])
 
 export const fieldReason = (use: FieldUse, sources: Sources): Reason => {
-  const source = sourceOf(sources, use.subject, use.field)
+  const source = use.source ?? sourceOf(sources, use.subject, use.field)
   const place = source === undefined ? "" : `${sourceText(source)}: `
   return { source, message: place + gapText(use.subject, use) }
 }
