@@ -141,6 +141,7 @@ const campaignOf = (setup: Setup, program: Program, context: ModeContext): Promi
       shrink_ms: flags.shrinkSeconds * 1_000,
       signal: context.signal,
       isWaived: (broken) => waiverFor(input, broken) !== undefined,
+      announce: (id, subject) => context.progress.announce(id, subject),
       progress: (done, text) => context.progress.update(done, text)
     }
     return yield* Effect.promise(() => checkOperator(options))

@@ -3,6 +3,7 @@
  * with the enumerated faults. Any time that is left goes to combinations of fields and of faults.
  */
 import { equal } from "#model/objects/equality.ts"
+import { refText } from "#properties/framework/object-ref.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
 import { type Baseline, baselineOf, correctedBaseline } from "#properties/harness/controller/trials/baseline.ts"
 import { haveSameAim } from "#properties/harness/controller/trials/causes.ts"
@@ -51,6 +52,8 @@ export interface CampaignOptions extends Pick<
   readonly selfCheck: boolean
   readonly failFast: boolean
   readonly progress: (done: number, text: string) => void
+  /** Called once for each violation without a waiver, before it is shrunk. */
+  readonly announce: (id: string, subject: string | undefined) => void
 }
 
 export interface Campaign {
@@ -93,6 +96,7 @@ class Search {
   readonly stalls = new Set<string>()
   #hasBaseline = false
   readonly #options: CampaignOptions
+  readonly #announced = new Set<string>()
   readonly #failedFast = new AbortController()
 
   constructor(options: CampaignOptions) {
@@ -129,6 +133,7 @@ class Search {
   /** Returns the baseline with which the campaign has ended. */
   async run(baseline: Baseline): Promise<Baseline> {
     this.#hasBaseline = true
+    this.#announceFindings()
     const { faults, isScenario, shrink_ms } = this.#options
     const { created, reference, workload } = baseline
     if (reference === undefined || (baseline.samples.length === 0 && baseline.refused.length > 0)) return baseline
@@ -240,7 +245,18 @@ class Search {
     return !this.session.stop.aborted && this.session.tally.elapsed_ms < share * this.#options.limit_ms
   }
 
+  #announceFindings(): void {
+    const { announce, isWaived } = this.#options
+    for (const [cause, { trial }] of this.session.tally.sightings) {
+      const { id, kind, objects } = trial.broken
+      if (kind === "crash" || this.#announced.has(cause) || isWaived(trial.broken)) continue
+      this.#announced.add(cause)
+      announce(id, objects[0] && refText(objects[0]))
+    }
+  }
+
   #onProgress(activity: string): void {
+    this.#announceFindings()
     const { failFast, isWaived, limit_ms, progress } = this.#options
     const { elapsed_ms, sightings, trials } = this.session.tally
     const found = [...sightings.values()].filter(({ trial }) => !isWaived(trial.broken)).length
