@@ -28,8 +28,7 @@ const digests = new Map([
   [17, "6b7bc8d2560fba49"],
   [18, "4e028ea89e4b78a8"],
   [19, "657e8ce158d64366"],
-  // Version 20 changes the steps of scripts: drains, lost zones and pruning.
-  [20, "657e8ce158d64366"]
+  [20, "081660097a7981b7"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
