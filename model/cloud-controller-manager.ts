@@ -38,6 +38,7 @@ const process = setup({
     wait: () => {}
   }
 }).createMachine({
+  id: "cloud-controller-manager.process",
   context: { running: [] },
   initial: "ended",
   states: {

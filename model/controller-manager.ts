@@ -57,6 +57,7 @@ const machine = setup({
 const ends = { "process.crashed": { target: "ended" }, "process.stopped": { target: "ended" } } as const
 
 const process = machine.createMachine({
+  id: "controller-manager.process",
   context: { incarnation: 0, running: [] },
   initial: "unheard",
   states: {

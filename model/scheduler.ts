@@ -21,6 +21,7 @@ const process = setup({
   types: { context: {} as object, events: {} as Judged<EventOf<"schedulerProcess"> | Crash> },
   actions: { begin: () => {} }
 }).createMachine({
+  id: "scheduler.process",
   context: {},
   initial: "standby",
   states: {
@@ -60,6 +61,7 @@ const cachePod = setup({
     uncount: assign({ node: "" })
   }
 }).createMachine({
+  id: "scheduler.cachePod",
   context: { node: "" },
   initial: "initial",
   states: {
@@ -124,6 +126,7 @@ const cacheNode = setup({
     )
   }
 }).createMachine({
+  id: "scheduler.cacheNode",
   meta: {
     terms: {
       "the filters' input": `The JSON text, without spaces, of the array of event.allocatable, event.unschedulable,
@@ -179,6 +182,7 @@ const cycle = setup({
       within_ms: 0 }))
   }
 }).createMachine({
+  id: "scheduler.cycle",
   context: { uid: "" },
   initial: "idle",
   states: {
@@ -206,6 +210,7 @@ const binding = setup({
     remember: assigning("Sets context.node to event.node.", { node: ({ event }) => event.node })
   }
 }).createMachine({
+  id: "scheduler.binding",
   context: { node: "" },
   initial: "waiting",
   states: {

@@ -14,6 +14,7 @@ const node = setup({
   types: { events: {} as Judged<EventOf<"cloudNode">> },
   actions: { deleteNode: () => {}, taint: () => {}, untaint: () => {} }
 }).createMachine({
+  id: "cloud-node-lifecycle.node",
   initial: "kept",
   states: {
     kept: {

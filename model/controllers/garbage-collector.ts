@@ -12,6 +12,7 @@ import { described } from "#model/described.ts"
 import type { EventOf, Judged } from "#model/events.ts"
 
 const owner = setup({ types: { events: {} as Judged<EventOf<"garbageOwner">> } }).createMachine({
+  id: "garbage-collector.owner",
   initial: "unasked",
   states: {
     unasked: {
@@ -63,6 +64,7 @@ const dependent = setup({
     isDeleted: described("Always true: the deletion may have any event.policy.", deletes(() => true))
   }
 }).createMachine({
+  id: "garbage-collector.dependent",
   initial: "kept",
   states: {
     kept: {
@@ -112,6 +114,7 @@ const release = setup({
     isFree: described("No dependent blocks the owner's deletion: event.dependents is 0.", begins(true))
   }
 }).createMachine({
+  id: "garbage-collector.release",
   initial: "held",
   states: {
     held: {
@@ -133,6 +136,7 @@ const release = setup({
 
 // Separate from `release`: if the propagation policy changes during a deletion, both queues process the same owner.
 const orphaning = setup({ types: { events: {} as Judged<EventOf<"garbageOrphaning">> } }).createMachine({
+  id: "garbage-collector.orphaning",
   initial: "held",
   states: {
     held: {

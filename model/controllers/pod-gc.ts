@@ -40,6 +40,7 @@ const node = setup({
     begin: assigning("Sets context.since_ms to event.clock_ms.", { since_ms: ({ event }) => event.clock_ms })
   }
 }).createMachine({
+  id: "pod-gc.node",
   context: ({ input }) => ({ limits: { ...defaults, ...input?.limits }, since_ms: 0 }),
   initial: "present",
   states: {
@@ -89,6 +90,7 @@ const pod = setup({
     )
   }
 }).createMachine({
+  id: "pod-gc.pod",
   meta: {
     terms: {
       "the reason fits": `If event.reason is "terminated", event.phase is "Succeeded" or "Failed". Otherwise event.node

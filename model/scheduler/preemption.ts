@@ -21,6 +21,7 @@ export const nomination = setup({
     free: assign({ node: "" })
   }
 }).createMachine({
+  id: "scheduler.nomination",
   context: { node: "" },
   initial: "none",
   states: {
@@ -57,6 +58,7 @@ export const preemption = setup({
     end: assign({ victims: 0 })
   }
 }).createMachine({
+  id: "scheduler.preemption",
   context: { victims: 0 },
   initial: "idle",
   states: {

@@ -123,6 +123,7 @@ export const chart = setup({
     popped: emit(() => ({ type: "scheduling.began", entity: "cycle", chart: "scheduler.cycle", within_ms: 0 }))
   }
 }).createMachine({
+  id: "scheduler.queuePod",
   context: ({ input }) => ({
     limits: { ...defaults, ...input?.limits },
     attempts: 0, reason: "unschedulable", unschedulable: 0, errors: 0, returned_ms: 0, backoffUntil_ms: 0

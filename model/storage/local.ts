@@ -36,6 +36,7 @@ export const directory = setup({
     empty: assign({ records: 0 })
   }
 }).createMachine({
+  id: "storage.directory",
   context: { records: 0 },
   initial: "absent",
   states: {
@@ -76,6 +77,7 @@ export const files = setup({
     )
   }
 }).createMachine({
+  id: "storage.files",
   context: { content: undefined },
   initial: "unread",
   states: {
