@@ -87,6 +87,8 @@ it("a search adds up its workers' CPU time, and counts a side effect apart from 
   expect(report(results[1], false)).toMatch(/^MISSED.*not found in 9 runs, 4.0 s of CPU\n.*side effect in run 1/)
   expect(summaryOf(results, false))
     .toBe("1 of 2 planted bugs found, without false alarms; 1 more by a side effect only; 7.5 s of CPU")
+  const named = [{ ...results[0], bug: "STO-02" }, { ...results[1], bug: "API-01" }]
+  expect(summaryOf(named, false)).toContain("(simplified: 1 of 1, others: 0 of 1)")
 })
 
 it("a measured row replaces its own row only, and updates the count of bugs found", () => {

@@ -5,6 +5,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   id: "API-13",
   source: "kubernetes/kubernetes#44098, #43233",
   mechanism: "each API server allocates node ports from its own memory, so several servers assign the same port",
+  simplified: "the creations need not be concurrent",
   violates: ["S-VIP"],
   names: [102, "api-server.node-port-rejection-justified"],
   about: "services",
@@ -45,6 +46,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   id: "API-03",
   source: "kubernetes/kubernetes#123072",
   mechanism: "a watch cache loses the deletions in the backlog of its starved etcd watch, and so do its informers",
+  simplified: "any batch of several revisions loses its deletions",
   violates: ["L-CACHE", "W-REL"],
   names: ["informer.cache-matches-revision", "api-server.watch-complete-and-ordered"],
   parts: { apiServer: { receivedEvents: (events) => {

@@ -9,6 +9,8 @@ export interface Bug {
   readonly source: string
   /** The mechanism, one line. */
   readonly mechanism: string
+  /** Why the planted bug is easier to trigger than the published one, if it is. */
+  readonly simplified?: string
   /** The invariants that it violates, by their names in the catalogue of real bugs. */
   readonly violates: ReadonlyArray<string>
   /** The violations that count as finding it: invariant numbers and property ids. */
@@ -19,3 +21,6 @@ export interface Bug {
   /** The component or focus area in which to search for it. */
   readonly about?: Topic
 }
+
+export const mechanismText = ({ mechanism, simplified }: Bug): string =>
+  simplified === undefined ? mechanism : `${mechanism}. Simplified: ${simplified}`

@@ -40,6 +40,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   about: "evictions",
   source: "kubernetes/kubernetes#133650",
   mechanism: "evicted pods are remembered by name, so the next pod with that name stays on a dead node",
+  simplified: "the name is never forgotten, even if the deletion is observed",
   violates: ["L-EVICT"],
   names: [76],
   parts: { nodeLifecycle: {

@@ -12,6 +12,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   source: "kubernetes/kubernetes#40415",
   mechanism: "a new version applies different defaults to the pod template, so no existing ReplicaSet matches the "
     + "Deployment",
+  simplified: "no ReplicaSet ever matches, so no upgrade is needed",
   violates: ["S-BOUND", "L-ESR"],
   names: [...deploymentProperties, 82],
   charts: ["deployment.deployment"],

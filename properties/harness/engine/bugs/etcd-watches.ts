@@ -19,6 +19,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   id: "ETCD-08",
   source: "etcd-io/etcd#17529",
   mechanism: "a slow watcher is moved to the current revision after one batch, and never gets the events in between",
+  simplified: "any watcher that is more than one batch behind loses events",
   violates: ["W-REL"],
   names: reliable,
   parts: { etcd: { afterBatch: () => 0 } }
@@ -56,6 +57,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   about: "api-server",
   source: "kubernetes/kubernetes#30873",
   mechanism: "a watch cache resumes outside etcd's short window of events, so it ends all its watchers together",
+  simplified: "the window has 20 revisions instead of 1,000",
   violates: ["L-NOLOOP"],
   names: ["api-server.watch-reset-needs-compaction", "informer.no-relist-without-fault"],
   parts: { etcd: { isCompacted: (store, next) =>

@@ -57,6 +57,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   about: "elections",
   source: "etcd-io/etcd#13766",
   mechanism: "the applied index is saved without the last entry's transaction, so recovery skips that entry",
+  simplified: "every snapshot lacks its last transaction, so no crash is needed",
   violates: ["S-SMS", "S-DURABLE"],
   names: ["etcd.snapshot-matches-committed-state"],
   parts: {

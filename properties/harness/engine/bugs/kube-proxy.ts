@@ -25,6 +25,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   source: "kubernetes/kubernetes#28674",
   mechanism: "a handler panics on one unusual update (three endpoints); the panic is swallowed and the rules stay "
     + "stale",
+  simplified: "an ordinary slice with three endpoints stands for a malformed update",
   violates: ["L-PROXY"],
   names: [101],
   parts: {

@@ -11,6 +11,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   source: "kubernetes/kubernetes#104648",
   mechanism: "a static pod that is removed and restored with the same UID is treated as terminated and never starts "
     + "again",
+  simplified: "the manifest may return at any time, not only before the next housekeeping",
   violates: ["L-ESR"],
   names: ["kubelet.static-pods-start-without-api",
     "kubelet.static-pods-converge", "scheduler.scheduled-pod-runs"],
@@ -21,6 +22,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   source: "kubernetes/kubernetes#109596",
   mechanism: "a static pod whose manifest changed while the kubelet was down waits forever for the old pod to "
     + "terminate",
+  simplified: "the kubelet cleans up no orphaned pod at all, as in KLT-05",
   violates: ["L-TERM", "L-ESR"],
   names: ["kubelet.static-pods-start-without-api",
     "kubelet.static-pods-converge", "scheduler.scheduled-pod-runs"],
@@ -40,6 +42,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   source: "kubernetes/kubernetes#19602",
   mechanism: "when a pod terminates, its volume is unmounted from the node although another pod has mounted it "
     + "meanwhile",
+  simplified: "any two pods that share a volume on a node are enough, so no race is needed",
   violates: ["S-RWO"],
   names: [60],
   parts: {
@@ -57,6 +60,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   about: "static-pods",
   source: "kubernetes/kubernetes#15186",
   mechanism: "a static pod starts while its predecessor with the same name still runs, so one pod has two sandboxes",
+  simplified: "no static pod waits for its predecessor, so no race is needed",
   violates: ["S-POD1"],
   names: ["kubelet.static-pod-waits-for-predecessor"],
   parts: { kubelet: { waitsForNamesake: () => false } }
@@ -65,6 +69,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   source: "kubernetes/kubernetes#113145",
   mechanism: "a pod that was force-deleted while the kubelet was down is known only to the runtime and is never "
     + "cleaned up",
+  simplified: "the kubelet cleans up no orphaned pod at all, so no race is needed",
   violates: ["L-TERM"],
   names: [38, 40],
   parts: { kubelet: { cleansOrphan: () => false } }
@@ -73,6 +78,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   source: "containerd/cri#1014",
   mechanism: "after a power loss the runtime no longer lists its old sandboxes but keeps their names reserved, so no "
     + "pod gets a new one",
+  simplified: "the runtime hides every stopped sandbox, with or without a power loss",
   violates: ["L-ESR"],
   names: ["kubelet.running-pod-runs-or-waits", "scheduler.scheduled-pod-runs", "kubelet.container-started-promptly"],
   parts: { containerRuntime: { tellsOf: ({ state }) => state === "ready" } }
@@ -95,6 +101,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   source: "kubernetes/kubernetes#36482",
   mechanism: "a restarted kubelet admits pods against its own initial Node object, without the labels that others "
     + "have added",
+  simplified: "the kubelet always ignores its Node for 5 s, so no response has to be late",
   violates: ["L-ESR"],
   names: ["kubelet.rejection-justified", "kubelet.node-affinity-failure-justified"],
   parts: { kubelet: { knowsNode: (up_ms) => up_ms > 5_000 } }
@@ -104,6 +111,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   source: "kubernetes/kubernetes#34772",
   mechanism: "a new node becomes ready before its mirror pods exist, so the scheduler gives the static pods' capacity "
     + "to other pods",
+  simplified: "mirror pods always wait 75 s, and the delay alone counts as the bug",
   violates: ["S-CAP"],
   names: ["kubelet.mirror-pod-created-promptly"],
   parts: {

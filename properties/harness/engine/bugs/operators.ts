@@ -130,6 +130,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   id: "SIE-18", about,
   source: "pravega/zookeeper-operator#410, Percona K8SPSMDB-590 (Sieve)",
   mechanism: "the controller creates pods for a StatefulSet that is being deleted, which garbage collection then hides",
+  simplified: "the controller ignores the deletionTimestamp, so the deletion need not fall within a sync",
   violates: ["L-LEAK"],
   names: ["stateful-set.ordered-creation"],
   parts: { statefulSet: { act: (sync, input, services) => {

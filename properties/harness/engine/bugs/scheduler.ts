@@ -29,6 +29,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   id: "SCH-03",
   source: "kubernetes/kubernetes#49314",
   mechanism: "a binding fails, forgetting the assumed pod fails too, and the pod is never requeued",
+  simplified: "every failed binding loses its pod",
   violates: ["L-SCHED"],
   names: [64, 68, 69, 70, "scheduler.feasible-pod-scheduled"],
   charts: ["scheduler."],
@@ -92,6 +93,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   id: "SCH-14",
   source: "kubernetes/kubernetes#31977, #124109",
   mechanism: "deleted pods still count on their nodes, so empty nodes have insufficient resources",
+  simplified: "every deleted pod still counts, so no event has to be lost",
   violates: ["L-SCHED"],
   names: [65, 68, "scheduler.highest-score-chosen"],
   parts: { scheduler: { cache: { ...cache, uncount: () => {} } } }

@@ -21,6 +21,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   id: "CTL-11",
   source: "kubernetes/kubernetes#95432",
   mechanism: "a DaemonSet expects the deletion of a pod that a taint has already removed, and creates none meanwhile",
+  simplified: "the race lasts from one sync to the next",
   violates: ["L-ESR"],
   names: ["daemon-set.expectations-lowered-correctly"],
   about: "daemonsets",

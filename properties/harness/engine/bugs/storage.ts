@@ -10,6 +10,7 @@ export const bugs: ReadonlyArray<Bug> = [{
   source: "kubernetes/kubernetes#83177",
   mechanism: "a volume is synced before its claim is in the controller's cache, so it is considered released and is "
     + "deleted",
+  simplified: "the cache hides every Pending claim, so it need not lag",
   violates: ["S-UID"],
   names: [61],
   about,

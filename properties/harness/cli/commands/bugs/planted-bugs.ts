@@ -7,7 +7,7 @@ import { BadInput, probeDirectory } from "#properties/harness/engine/report/outc
 import type { Size } from "#properties/harness/engine/campaign/mode/finding.ts"
 import { coloured, plural } from "#properties/harness/engine/report/terminal.ts"
 import type { Row } from "#properties/harness/cli/commands/bugs/track-record.ts"
-import type { Bug } from "#properties/harness/engine/bugs/bug.ts"
+import { type Bug, mechanismText } from "#properties/harness/engine/bugs/bug.ts"
 import { bugs } from "#properties/harness/engine/bugs/catalogue.ts"
 
 /** Returns the bugs with these ids, in any letter case; undefined selects all. */
@@ -22,8 +22,9 @@ export const selectedBugs = (only: ReadonlyArray<string> | undefined): ReadonlyA
 export const listBugs = (chosen: ReadonlyArray<Bug>, json: boolean): void => {
   const sorted = chosen.toSorted((a, b) => a.id < b.id ? -1 : 1)
   const width = Math.max(...sorted.map(({ id }) => id.length)) + 2
-  console.log(json ? JSON.stringify(sorted.map(({ id, mechanism, source }) => ({ id, mechanism, source })))
-    : sorted.map(({ id, mechanism, source }) => `${id.padEnd(width)}${mechanism} (${source})\n`)
+  const entries = sorted.map(({ id, mechanism, simplified, source }) => ({ id, mechanism, simplified, source }))
+  console.log(json ? JSON.stringify(entries)
+    : sorted.map((bug) => `${bug.id.padEnd(width)}${mechanismText(bug)} (${bug.source})\n`)
       .join("") + `\n${plural(sorted.length, "planted bug")}; run one with: plimsoll check --bug ID`)
 }
 
@@ -67,13 +68,24 @@ export const report = (result: Catch, shrinks: boolean): string => {
   return head + [...lines, ...side, ...alarms].join(`\n${" ".repeat(head.length)}`)
 }
 
+/** Counts the simplified bugs apart, if the search had any. */
+const simplifiedText = (results: ReadonlyArray<Catch>, shrinks: boolean): string => {
+  const simplified = results.filter((result) => bugs.find(({ id }) => id === result.bug)?.simplified !== undefined)
+  if (simplified.length === 0) return ""
+  const others = results.filter((result) => !simplified.includes(result))
+  const share = (group: ReadonlyArray<Catch>): string =>
+    `${group.filter((result) => passes(result, shrinks)).length} of ${group.length}`
+  return ` (simplified: ${share(simplified)}, others: ${share(others)})`
+}
+
 /** The last line of a search. */
 export const summaryOf = (results: ReadonlyArray<Catch>, shrinks: boolean): string => {
   const passed = results.filter((result) => passes(result, shrinks)).length
   const sideEffects = results.filter((result) => outcomeOf(result) === "side effect").length
   const seconds = results.reduce((sum, result) => sum + result.seconds, 0)
   return `${passed} of ${plural(results.length, "planted bug")} found${shrinks ? " and shrunk" : ""}, without false ` +
-    `alarms${sideEffects === 0 ? "" : `; ${sideEffects} more by a side effect only`}; ${seconds.toFixed(1)} s of CPU`
+    `alarms${simplifiedText(results, shrinks)}` +
+    `${sideEffects === 0 ? "" : `; ${sideEffects} more by a side effect only`}; ${seconds.toFixed(1)} s of CPU`
 }
 
 export interface SearchOptions extends BugSearchOptions {

@@ -5,7 +5,7 @@ import { regressions } from "#properties/harness/cli/commands/regressions.ts"
 import { keyOf, type Row, rowsIn, type Section, withRows } from "#properties/harness/cli/commands/bugs/track-record.ts"
 import { decodeRunInput, sizeOf } from "#properties/harness/engine/generators/run-input.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
-import type { Bug } from "#properties/harness/engine/bugs/bug.ts"
+import { type Bug, mechanismText } from "#properties/harness/engine/bugs/bug.ts"
 import { bugs } from "#properties/harness/engine/bugs/catalogue.ts"
 import { type Defect, defects } from "#properties/harness/engine/bugs/sieve.ts"
 import { storedId } from "#properties/harness/engine/check/stored-id.ts"
@@ -46,8 +46,8 @@ const isHalved = (text: string): boolean => text.includes("| Runs | Seconds |")
 const bugSectionIn = (text: string): Section => !isHalved(text) ? bugSection
   : { ...bugSection, heads: bugSection.heads.map((head) => head === "CPU seconds" ? "Seconds" : head) }
 /** `results`: the cells from "Violated property" on. */
-const bugRow = ({ id, mechanism, source }: Bug, results: Row, record: string): Row =>
-  [link(id, `traces/bugs/${id.toLowerCase()}.json`, record), source, mechanism, ...results]
+const bugRow = (bug: Bug, results: Row, record: string): Row =>
+  [link(bug.id, `traces/bugs/${bug.id.toLowerCase()}.json`, record), bug.source, mechanismText(bug), ...results]
 
 /** Updates the sentence that counts the bugs found, if the record has one. A measured row has a number of runs. */
 const withCount = (text: string): string => {
