@@ -98,21 +98,10 @@ const printScore = (how: string): void => {
 tally.keepIn(results)
 process.once("SIGINT", () => printScore(", interrupted"))
 await new Stryker({
+  configFile: "stryker.config.js",
   mutate: [...rangesOf(given)],
-  plugins: ["runner", "tally"].map((name) => `./properties/harness/dev/strength/code-mutation/${name}.ts`),
-  testRunner: "cluster",
-  testRunnerNodeArgs: ["--max-semi-space-size=64"],
-  // Stryker needs TypeScript's old API when it finds a tsconfig; TypeScript 7 has none.
-  tsconfigFile: "no-such-tsconfig.json",
-  coverageAnalysis: "perTest",
-  ignoreStatic: true,
+  appendPlugins: ["./properties/harness/dev/strength/code-mutation/tally.ts"],
   concurrency: given.jobs,
-  // code-mutation/runner.ts detects endless loops by counting. This timeout is for a mutant that hangs silently.
-  timeoutMS: 8_000,
-  timeoutFactor: 2,
-  reporters: ["tally", "progress-append-only"],
-  clearTextReporter: { allowColor: false },
-  tempDirName: ".stryker-tmp",
-  ignorePatterns: ["reports", "plimsoll-out"]
+  reporters: ["tally", "progress-append-only"]
 }).runMutationTest()
 printScore("")

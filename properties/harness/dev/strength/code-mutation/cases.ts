@@ -32,11 +32,14 @@ const file = process.env["PLIMSOLL_MUTATION_INPUTS"] ?? new URL("inputs.ndjson",
 export const cases: ReadonlyArray<Case> = readFileSync(file, "utf8").split("\n").filter((line) => line !== "")
   .map((line) => JSON.parse(line) as Case)
 
-/** The cases for a component, or for one of its files ("kubelet/images"). */
-export const casesOf = (component: string): ReadonlyArray<Case> => {
-  const its = cases.filter(({ of }) => of.includes(component.split("/")[0]!))
+const casesOfFile = (path: string): ReadonlyArray<Case> => {
+  const [, component = ""] = /.*\bimpl\/(?:controllers\/)?([\w-]+)/.exec(path.replaceAll("\\", "/")) ?? []
+  const its = cases.filter(({ of }) => of.includes(component))
   return its.length === 0 ? cases : its
 }
+
+/** The cases for the components to which these source files belong. */
+export const casesOf = (paths: ReadonlyArray<string>): ReadonlyArray<Case> => [...new Set(paths.flatMap(casesOfFile))]
 
 export const judged = ({ input }: Case, mostLines: number): Judged => {
   const run = new Run(input, { properties, judge: () => new Conformance({ charts }) })

@@ -1,6 +1,5 @@
 /**
- * Stryker's test runner for `npm run mutate`. A test is one run of the cluster, checked by the properties and the
- * charts.
+ * Stryker's test runner. A test is one run of the cluster, checked by the properties and the charts.
  *
  * Everything runs in one warm process, so a mutant costs only its runs. Stryker loads this file from the project, but
  * the code under test is the instrumented copy in the working directory, hence the dynamic imports.
@@ -10,8 +9,8 @@
  */
 import { resolve } from "node:path"
 import { pathToFileURL } from "node:url"
-import { INSTRUMENTER_CONSTANTS, type InstrumenterContext } from "@stryker-mutator/api/core"
-import { declareClassPlugin, PluginKind } from "@stryker-mutator/api/plugin"
+import { type FileDescriptions, INSTRUMENTER_CONSTANTS, type InstrumenterContext } from "@stryker-mutator/api/core"
+import { commonTokens, declareClassPlugin, PluginKind, tokens } from "@stryker-mutator/api/plugin"
 import { determineHitLimitReached, DryRunStatus, MutantRunStatus, TestStatus, toMutantRunResult, type DryRunOptions,
   type DryRunResult, type MutantRunOptions, type MutantRunResult, type TestResult, type TestRunner
 } from "@stryker-mutator/api/test-runner"
@@ -29,16 +28,22 @@ const context = ((globalThis as Record<string, unknown>)[INSTRUMENTER_CONSTANTS.
 const done = new Set((process.env["PLIMSOLL_MUTATE_DONE"] ?? "").split(","))
 
 interface Suite {
-  readonly casesOf: (component: string) => ReadonlyArray<Case>
+  readonly casesOf: (files: ReadonlyArray<string>) => ReadonlyArray<Case>
   readonly judged: (one: Case, mostLines: number) => Judged
 }
 
 class ClusterRunner implements TestRunner {
+  static readonly inject = tokens(commonTokens.fileDescriptions)
+  readonly #mutatedFiles: ReadonlyArray<string>
   #suite: Suite | undefined
   #cases: ReadonlyArray<Case> = []
   readonly #lines = new Map<string, number>()
   readonly #kills = new Map<string, number>()
   readonly #spent_ms = new Map<string, number>()
+
+  constructor(files: FileDescriptions) {
+    this.#mutatedFiles = Object.keys(files).filter((name) => files[name]!.mutate !== false)
+  }
 
   /** No reload is really needed, because static mutants are not run. */
   capabilities() {
@@ -48,7 +53,7 @@ class ClusterRunner implements TestRunner {
   async init(): Promise<void> {
     const cases = pathToFileURL(resolve("properties/harness/dev/strength/code-mutation/cases.ts"))
     this.#suite = await import(cases.href) as Suite
-    this.#cases = this.#suite.casesOf(process.env["PLIMSOLL_MUTATE"] ?? "")
+    this.#cases = this.#suite.casesOf(this.#mutatedFiles)
   }
 
   async dryRun(options: DryRunOptions): Promise<DryRunResult> {
