@@ -1,6 +1,6 @@
 /** Runs examples/go-job as docs/own-implementation.md does, and a copy with a mistake. */
 import { execFileSync, spawnSync } from "node:child_process"
-import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, expect, it, vi } from "vitest"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
@@ -24,9 +24,13 @@ beforeAll(async () => {
 })
 afterAll(() => rmSync(directory, { recursive: true }))
 
+// The vectors need no client, and a build in real time would compile client-go a second time.
+const clientFiles = ["client.go", "controller.go", "main.go", "sync.go"]
+const ruleFiles = globSync("*.go", { cwd: example, exclude: clientFiles })
+
 const goTest = (cwd) => {
   const env = { ...process.env, PLIMSOLL_SPEC: spec, CGO_ENABLED: "0" }
-  return spawnSync("go", ["test", "-vet=off", "-count=1", "-v", "."], { cwd, env, encoding: "utf8" })
+  return spawnSync("go", ["test", "-vet=off", "-count=1", "-v", ...ruleFiles], { cwd, env, encoding: "utf8" })
 }
 
 const check = async (source, ...limit) => {
