@@ -5,6 +5,7 @@
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { cpSync } from "node:fs"
+import { verdictCommands } from "#properties/harness/cli/verdict-commands.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { type Ended, inProcess, launcher, newDirectory } from "#properties/testing/cli.ts"
 
@@ -15,8 +16,6 @@ export interface Invocation {
   readonly command?: ReadonlyArray<string>
   /** The process receives SIGINT when it has printed this text. */
   readonly interruptAfter?: string
-  /** Whether it belongs in an integration test. */
-  readonly isSlow?: boolean
 }
 
 export interface Invoked extends Ended {
@@ -35,7 +34,7 @@ const withFile = (name: string, line: string, file: string): Invocation => ({
   name,
   args: [...line.split(" "), packageFile(file)]
 })
-const running = (...command: ReadonlyArray<string>): Partial<Invocation> => ({ command, isSlow: true })
+const running = (...command: ReadonlyArray<string>): Partial<Invocation> => ({ command })
 
 const check = "check --seed 1 --jobs 1 --shrink-seconds 0"
 const campaign = `${check} --runs 1 --no-examples`
@@ -55,7 +54,7 @@ export const invocations: ReadonlyArray<Invocation> = [
   invocation("campaign held", campaign),
   // In this area an operation precedes the violation, so that the JSON has a count under `operations`.
   invocation("campaign violated", `${campaign} --about jobs ${noNode}`),
-  invocation("bug violated", "check --bug API-01 --jobs 1 --shrink-seconds 0", { isSlow: true }),
+  invocation("bug violated", "check --bug API-01 --jobs 1 --shrink-seconds 0"),
   invocation("bug inconclusive", `${campaign} --bug RAFT-05`),
   invocation("openb held", openb),
   invocation("openb violated", `${openb} ${noNode}`),
@@ -86,6 +85,8 @@ export const invocations: ReadonlyArray<Invocation> = [
   invocation("model-check held", "model-check --scope machine-power"),
   withFile("model-check violated", "model-check --file", "examples/scope/lock.ts")
 ]
+
+export const givesVerdict = ({ args }: Invocation): boolean => verdictCommands.some(({ name }) => args[0] === name)
 
 const inDirectory = async (directory: string, args: ReadonlyArray<string>): Promise<Ended> => {
   const previous = process.cwd()

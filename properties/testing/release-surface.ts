@@ -9,7 +9,7 @@ import type { helpOf } from "#properties/harness/cli/reference.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import type { History } from "#properties/framework/history.ts"
 import type { Property } from "#properties/framework/property.ts"
-import { type Invocation, invocations, invoke } from "#properties/testing/invocations.ts"
+import { type Invocation, invocations, invoke, type Invoked } from "#properties/testing/invocations.ts"
 
 interface Surface {
   /** Names separated by spaces, for each import path. */
@@ -95,9 +95,13 @@ const junitFacts = (file: string): ReadonlyArray<string> => {
   ]
 }
 
-const outputOf = async (invocation: Invocation, program?: string): Promise<ReadonlySet<string>> => {
+export const invokeForJson = (invocation: Invocation, program?: string): Promise<Invoked> => {
   const flags = withoutJUnit.test(invocation.name) ? ["--json"] : ["--json", "--junit", "junit.xml"]
-  const { directory, status, stderr, stdout } = await invoke(invocation, flags, program)
+  return invoke(invocation, flags, program)
+}
+
+/** Removes the invocation's directory. */
+const outputOf = (invocation: Invocation, { directory, status, stderr, stdout }: Invoked): ReadonlySet<string> => {
   if (stdout === "") throw new Error(`${invocation.name} exited with ${status} and printed no JSON: ${stderr}`)
   const document = JSON.parse(stdout) as { readonly verdict?: string }
   const facts = new Set([
@@ -119,9 +123,9 @@ const releasedOutput = (commit: string, invocation: Invocation): ReadonlyArray<s
   return released
 }
 
-/** Runs an invocation, and returns the facts about any release's output that are no longer true. */
-export const lostSinceRelease = async (invocation: Invocation): Promise<ReadonlyArray<string>> => {
-  const present = await outputOf(invocation)
+/** Returns the facts about any release's output that are no longer true. */
+export const lostSinceRelease = (invocation: Invocation, invoked: Invoked): ReadonlyArray<string> => {
+  const present = outputOf(invocation, invoked)
   return releases.flatMap(({ commit, version }) =>
     releasedOutput(commit, invocation)
       .filter((fact) => !present.has(fact))
@@ -158,7 +162,8 @@ const recordSurface = async (checkout: string): Promise<Surface> => {
 
   const namesByFact = new Map<string, ReadonlyArray<string>>()
   for (const invocation of invocations) {
-    for (const fact of await outputOf(invocation, join(checkout, "properties/plimsoll.js"))) {
+    const invoked = await invokeForJson(invocation, join(checkout, "properties/plimsoll.js"))
+    for (const fact of outputOf(invocation, invoked)) {
       namesByFact.set(fact, [...(namesByFact.get(fact) ?? []), invocation.name])
     }
   }

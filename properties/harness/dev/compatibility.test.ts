@@ -9,9 +9,9 @@ import { show } from "#properties/harness/cli/commands/show/trace.ts"
 import { readStored, runInputOf } from "#properties/harness/engine/mode/stored.ts"
 import { campaignDataIn } from "#properties/testing/campaign-page.ts"
 import { inProcess, newDirectory, printedBy } from "#properties/testing/cli.ts"
-import { fixtures, invocations } from "#properties/testing/invocations.ts"
+import { fixtures, givesVerdict, invocations } from "#properties/testing/invocations.ts"
 import {
-  exportsOf, flagsOf, historyMembers, idsOf, lostSinceRelease, readSurface, releaseFile, releases
+  exportsOf, flagsOf, historyMembers, idsOf, invokeForJson, lostSinceRelease, readSurface, releaseFile, releases
 } from "#properties/testing/release-surface.ts"
 import { loadCorpus, openCorpus } from "#properties/harness/engine/campaign/mode/corpus-directory.ts"
 import { helpOf } from "#properties/harness/cli/reference.ts"
@@ -129,8 +129,11 @@ describe.each(releases)("a program written against release $version", ({ commit 
   })
 })
 
-it.each(invocations.filter(({ isSlow }) => !isSlow))("$name keeps the output of each release", async (invocation) => {
-  expect(await lostSinceRelease(invocation)).toEqual([])
+// engine/report/agreement.integration.test.ts runs the other invocations, and makes the same comparison.
+const withoutVerdict = invocations.filter((invocation) => !givesVerdict(invocation))
+
+it.each(withoutVerdict)("$name keeps the output of each release", async (invocation) => {
+  expect(lostSinceRelease(invocation, await invokeForJson(invocation))).toEqual([])
 })
 
 const sinceThird = releases.filter(({ version }) => version !== "0.2.0")

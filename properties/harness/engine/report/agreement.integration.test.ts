@@ -1,5 +1,5 @@
-/** In every mode, the exit code and all reporters give the same verdict. */
-import { readFileSync } from "node:fs"
+/** In every mode, the exit code and all reporters give the same verdict, and keep what earlier releases wrote. */
+import { existsSync, readFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { join } from "node:path"
 import { Ajv2020 } from "ajv/dist/2020.js"
@@ -8,7 +8,8 @@ import { verdictCommands } from "#properties/harness/cli/verdict-commands.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { verdictWords } from "#properties/harness/engine/report/terminal.ts"
 import { campaignDataIn } from "#properties/testing/campaign-page.ts"
-import { invocations, invoke } from "#properties/testing/invocations.ts"
+import { givesVerdict, invocations, invoke } from "#properties/testing/invocations.ts"
+import { lostSinceRelease } from "#properties/testing/release-surface.ts"
 
 // SARIF's schema is in draft 4, which only the older Ajv of this package reads.
 const requireSarif = createRequire(createRequire(import.meta.url).resolve("@microsoft/jest-sarif"))
@@ -17,12 +18,12 @@ const validateSarif = new (requireSarif("ajv"))({ schemaId: "auto" })
   .compile(requireSarif("./schemas/sarif-2.1.0-rtm.5.json"))
 const validateReport = new Ajv2020().compile(JSON.parse(readFileSync(packageFile("docs/report.schema.json"), "utf8")))
 
-const givesVerdict = ({ args }) => verdictCommands.some(({ name }) => args[0] === name)
-const flags = "--junit junit.xml --sarif report.sarif --markdown report.md --out plimsoll-out".split(" ")
+const reportFlags = "--junit junit.xml --sarif report.sarif --markdown report.md".split(" ")
+const flags = [...reportFlags, "--out", "plimsoll-out"]
 const seenModes = new Set()
 
 /** The verdict's word in the report files, after checking that they agree with each other and with the exit code. */
-const wordInFiles = ({ directory, status }) => {
+const wordInFiles = ({ directory, status }, needsPage = true) => {
   const read = (name) => readFileSync(join(directory, name), "utf8")
   const sarif = JSON.parse(read("report.sarif"))
   expect(validateSarif(sarif) || validateSarif.errors).toBe(true)
@@ -33,7 +34,8 @@ const wordInFiles = ({ directory, status }) => {
   expect(read("junit.xml").includes("<failure ")).toBe(word === "violated")
   expect(/<(failure|error) /.test(read("junit.xml"))).toBe(status !== 0)
   expect(read("report.md").split("\n")[0]).toBe(`## Plimsoll: ${word}`)
-  expect(campaignDataIn(join(directory, "plimsoll-out/index.html")).verdict.word).toBe(word)
+  const page = join(directory, "plimsoll-out/index.html")
+  if (needsPage || existsSync(page)) expect(campaignDataIn(page).verdict.word).toBe(word)
   seenModes.add(properties.mode)
   return word
 }
@@ -53,10 +55,16 @@ it.each(withVerdict)("$name", async (invocation) => {
   const text = await invoke(invocation, flags)
   expect(text.stdout.trimEnd().split("\n").at(-1)).toMatch(new RegExp(`^${wordInFiles(text)}: `))
 
-  const json = await invoke(invocation, [...flags, "--json"])
+  // The releases were recorded without --out.
+  const json = await invoke(invocation, [...reportFlags, "--json"])
   const [{ report, verdict = report.verdict }] = [JSON.parse(json.stdout)].flat()
   expect(validateReport(report) || validateReport.errors).toBe(true)
-  expect([verdictWords[verdict], report.verdict, report.exitCode]).toEqual([wordInFiles(json), verdict, json.status])
+  expect([verdictWords[verdict], report.verdict, report.exitCode]).toEqual([
+    wordInFiles(json, false),
+    verdict,
+    json.status
+  ])
+  if (invocations.includes(invocation)) expect(lostSinceRelease(invocation, json)).toEqual([])
 })
 
 const withTypo = ["campaign", "openb", "controller", "scenario", "serve", "envtest", "judge"].map(
