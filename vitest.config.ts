@@ -1,7 +1,9 @@
 import { delimiter } from "node:path"
 import { fileURLToPath } from "node:url"
 import { defineConfig } from "vitest/config"
+import { LongestFirst } from "./.toolchain/longest-first.js"
 
+const isCi = process.env["CI"] !== undefined
 const tests = (pattern: string): Array<string> => [`{model,impl,properties,traces}/**/${pattern}`]
 const integration = tests("*.integration.test.ts")
 /** These tests go through a whole command or the library, and need no other program. */
@@ -14,7 +16,24 @@ const ofCommands = [
   "dev/compatibility",
   "engine/{campaign,mode,pages,report,secrets}/**/*"
 ]
-const commands = ofCommands.map((pattern) => `properties/harness/${pattern}.test.ts`)
+/** These are too long for `npm test`, and have sockets or time limits, so they cannot be among the simulations. */
+const longInRealTime = [
+  "impl/client/events.test.ts",
+  "properties/api-server/{answers,mutations}.test.ts",
+  "properties/harness/engine/{run,search/scopes}.test.ts"
+]
+const commands = [...ofCommands.map((pattern) => `properties/harness/${pattern}.test.ts`), ...longInRealTime]
+
+/** These only compute. They must set no time limit, because CI may leave them without a core for minutes. */
+const simulations = [
+  "properties/{mutated-recordings,framework/required-events,kubelet/waits.integration}.test.ts",
+  "properties/harness/judge/{check,check/zero-values}.test.ts",
+  "properties/harness/engine/{run/event-triggers,search/composition,generators/*.integration}.test.ts",
+  "properties/harness/dev/strength/{code-mutation,generic-delays,lazy-components,simulated-suite}.integration.test.ts",
+  "properties/harness/dev/strength/{trace-mutation,trace-mutation/recorded}.integration.test.ts"
+]
+/** `npm test` runs a sample of these simulations; see properties/testing/sample.ts. */
+const sampled = ["properties/epoch.test.ts", "properties/harness/engine/{bugs/catalogue,run/regressions}.test.ts"]
 
 /** The V8 settings of the command; and "plimsoll" resolves to the source instead of dist/. */
 const nodeFlags = [
@@ -27,15 +46,21 @@ export default defineConfig({
   test: {
     projects: [
       { extends: true, test: {
-        name: "unit", include: tests("*.test.ts"), exclude: [...commands, ...integration], execArgv: unitFlags
+        name: "unit", include: tests("*.test.ts"), exclude: [...commands, ...simulations, ...integration],
+        execArgv: unitFlags, provide: { runsSample: true }
+      } },
+      { extends: true, test: {
+        name: "simulations", include: [...simulations, ...sampled], testTimeout: 0, hookTimeout: 0,
+        execArgv: unitFlags, provide: { runsSample: false }, setupFiles: isCi ? [".toolchain/lowest-priority.js"] : []
       } },
       { extends: true, test: { name: "commands", include: commands, exclude: integration } },
       { extends: true, test: {
-        name: "integration", include: integration, testTimeout: 600_000, hookTimeout: 600_000,
+        name: "integration", include: integration, exclude: simulations, testTimeout: 600_000, hookTimeout: 600_000,
         env: { PATH: [fileURLToPath(new URL(".ci/tools/bin", import.meta.url)), process.env["PATH"]].join(delimiter) }
       } }
     ],
-    reporters: process.env["CI"] === undefined ? ["default"] : ["default", "./.toolchain/no-skips.js"],
+    reporters: isCi ? ["default", "./.toolchain/no-skips.js"] : ["minimal"],
+    sequence: { sequencer: LongestFirst },
     pool: "forks",
     // By default Vitest leaves one core free, which is half of a small machine.
     maxWorkers: "100%",

@@ -34,7 +34,7 @@ const createsPods = [...Array(20).keys()].find((index) => {
 })!
 
 describe("a run", () => {
-  it("is the same byte for byte, twice and in another process", { timeout: 60_000 }, async () => {
+  it("is the same byte for byte, twice and in another process", async () => {
     const input = { ...withFaults, core_ms: 30_000, healed_ms: 120_000 }
     const once = digest(input)
     expect(Number(once.split(" ")[0])).toBeGreaterThan(500)
@@ -43,7 +43,7 @@ describe("a run", () => {
     expect(digest({ ...input, seed: input.seed + 1 })).not.toBe(once)
   })
 
-  it("goes through its phases in order, and counts operations and faults", { timeout: 60_000 }, () => {
+  it("goes through its phases in order, and counts operations and faults", () => {
     const phases: string[] = []
     const record = ({ event }: Line) => {
       if (event.type === "phase.began") phases.push(event.phase)
@@ -79,7 +79,7 @@ describe("a run", () => {
     })
   })
 
-  it("stops at the violating event, or at the deadline of a liveness property", { timeout: 60_000 }, () => {
+  it("stops at the violating event, or at the deadline of a liveness property", () => {
     let last: Line | undefined
     const noPods = always("test.pod-exists", "no pod exists", [], () => ({ event }) =>
       event.type === "object.created" && event.resource === "pods" ? event.key : undefined)
@@ -101,11 +101,11 @@ describe("a failure", () => {
     () => ({ event }) =>
     event.type === "object.deleted" && event.resource === "pods" ? event.key : undefined)] }
 
-  it("is shrunk, and recorded up to the violating event", { timeout: 120_000 }, () => {
+  it("is shrunk, and recorded up to the violating event", () => {
     const input = [...Array(30).keys()].map((index) => short(index, 5))
       .find((one) => one.operations.length > 8 && run(one, noDeletion).verdict === "safety")!
     const { broken } = run(input, noDeletion)
-    const { input: small, isMinimal } = reduce(input, broken!, noDeletion, 110_000)
+    const { input: small, isMinimal } = reduce(input, broken!, noDeletion, Infinity)
     expect(isMinimal).toBe(true)
     expect(small.operations.length).toBeLessThanOrEqual(input.operations.length / 2)
     expect(small.faults.length).toBeLessThanOrEqual(2)
@@ -127,17 +127,17 @@ describe("a failure", () => {
   const begins = (wrong: (at_ms: number) => boolean) => ({ at_ms, event }: Line) =>
     event.type === "phase.began" && event.phase === "healed" && wrong(at_ms)
 
-  it("reproduces alone, although the original run's phases ended earlier", { timeout: 60_000 }, () => {
+  it("reproduces alone, although the original run's phases ended earlier", () => {
     const early = always("test.phase-long", "the core phase is long", [], () => (line) =>
       begins((at_ms) => at_ms < 200_000)(line) ? "it was not" : undefined)
     const { broken } = run(quiet, { properties: [early] })
     expect(broken?.property).toBe("the core phase is long")
-    const small = reduce(quiet, broken!, { properties: [early] }, 30_000)
+    const small = reduce(quiet, broken!, { properties: [early] }, Infinity)
     expect(small.repeats).toBe(true)
     expect(recorded(small.input, broken!, { properties: [early] }, () => {}).broken?.message).toBe("it was not")
   })
 
-  it("reproduces alone, although another property prolonged the original run", { timeout: 60_000 }, () => {
+  it("reproduces alone, although another property prolonged the original run", () => {
     const busy = (until_ms: number) => leadsTo("test.time-passes", "time passes", [], () => {
       let now_ms = 0
       return {
@@ -158,7 +158,7 @@ describe("a failure", () => {
     const { broken } = run(quiet, both)
     expect([broken?.property, healedAt(quiet, both) > 60_000]).toEqual(["the core phase is short", true])
     expect(run(quiet, { properties: [late] }).broken).toBeUndefined()
-    const small = reduce(quiet, broken!, both, 30_000)
+    const small = reduce(quiet, broken!, both, Infinity)
     expect(small.repeats).toBe(true)
     expect(recorded(small.input, broken!, both, () => {}).broken?.property).toBe("the core phase is short")
   })
@@ -183,7 +183,7 @@ describe("a campaign", () => {
     const isAsEver = drawnAgain.map((input, i) => JSON.stringify(input) === JSON.stringify(generateRun(7, 1 + 2 * i)))
     expect(isAsEver.indexOf(false)).toBe(4)
   })
-  it("is reproducible, counts its runs, and reports what it did not reach", { timeout: 120_000 }, async () => {
+  it("is reproducible, counts its runs, and reports what it did not reach", async () => {
     const once = await campaign({ seed: 9, runs: 3, properties })
     const again = await campaign({ seed: 9, runs: 3, properties })
     const { wall_ms: _, ...rest } = once
@@ -193,7 +193,7 @@ describe("a campaign", () => {
     expect(once.lines).toBeGreaterThan(1_000)
   })
 
-  it("runs the corpus first, and generates the same runs as without it", { timeout: 120_000 }, async () => {
+  it("runs the corpus first, and generates the same runs as without it", async () => {
     const drawn = async (names: ReadonlyArray<string>) => {
       const lines = createHash("sha256")
       const input = { ...short(createsPods), safety_ms: 5_000, core_ms: 0, healed_ms: 0 }
@@ -212,7 +212,7 @@ describe("a campaign", () => {
     expect([two.summary.runs, two.summary.examples, two.summary.variations]).toEqual([3, 3, 1])
   })
 
-  it("names the corpus entry that violated a property", { timeout: 60_000 }, async () => {
+  it("names the corpus entry that violated a property", async () => {
     const never = always("test.nothing-happens", "nothing happens", [], () => ({ event }) => event.type)
     const known = { name: "known", input: short(createsPods), isHint: false }
     const { failures, runs } = await campaign({ seed: 9, runs: 2, properties: [never],
@@ -221,7 +221,7 @@ describe("a campaign", () => {
     expect({ runs, failures }).toMatchObject(expected)
   })
 
-  it("continues after a failure, and counts each distinct failure", { timeout: 60_000 }, async () => {
+  it("continues after a failure, and counts each distinct failure", async () => {
     const seldom = always("test.no-deletion", "no pod is ever deleted", [], () => ({ event }) =>
       event.type === "object.deleted" && event.resource === "pods" ? event.key : undefined)
     const ran: Array<number> = []
@@ -245,7 +245,7 @@ describe("a campaign", () => {
       .toEqual([0, [`run 1 did not finish: ${why}`], "unknown"])
   })
 
-  it("is inconclusive if a monitor gave up", { timeout: 60_000 }, async () => {
+  it("is inconclusive if a monitor gave up", async () => {
     const property = always("test.known", "it is known", [], (_history, giveUp) => {
       giveUp?.("it is too hard")
       return () => undefined

@@ -6,6 +6,7 @@ import { decodeRunInput } from "#properties/harness/engine/generators/run-input.
 import { run, type Broken, type Options } from "#properties/harness/engine/run.ts"
 import { bugs } from "#properties/harness/engine/bugs/catalogue.ts"
 import { isNamed, namedIn, searchTogether } from "#properties/harness/dev/strength/bug-search.ts"
+import { ofThisProject } from "#properties/testing/sample.ts"
 
 /** Some bugs depend on a race, so their input is tried with this many seeds. */
 const chances = 10 // ASSUMED: the rarest showed in half of the runs.
@@ -16,7 +17,7 @@ describe("a planted bug", () => {
     expect([...kept.keys()].toSorted()).toEqual(bugs.map(({ id }) => id).toSorted())
   })
   const byId = bugs.map((bug) => [bug.id, bug] as const)
-  it.each(byId)("%s is found from its input, which holds without the bug", (id, bug) => {
+  it.each(ofThisProject(byId))("%s is found from its input, which holds without the bug", (id, bug) => {
     const input = kept.get(id)!
     const brokenWith = (seed: number, parts?: Options["parts"]): Broken | undefined =>
       run({ ...input, seed }, judging(parts).options).broken
@@ -35,7 +36,7 @@ describe("a planted bug", () => {
   })
 })
 
-it("several bugs are searched for in one cluster, and each is found by itself", { timeout: 60_000 }, () => {
+it("several bugs are searched for in one cluster, and each is found by itself", () => {
   const wanted = ["SCH-14", "SCH-16"] // They are found in every second run or so.
   const found = new Map<string, boolean>()
   const { left } = searchTogether(bugs.filter(({ id }) => wanted.includes(id)), 5, judging().options, 40,

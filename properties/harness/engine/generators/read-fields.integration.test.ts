@@ -152,4 +152,4 @@ it("a generator sets each field of a spec that the specifications read", () => {
   const read = [...fieldsRead()].filter((field) => !maps.test(field))
   expect(read).toContain("jobs backoffLimit")
   expect(read.filter((field) => !generated.has(field) && !isListed(field)).toSorted()).toEqual([])
-}, 300_000)
+})

@@ -101,7 +101,7 @@ describe("absent optional fields", () => {
       const drops = (path) => !isByPath ? roll() : byPath.get(path) ?? byPath.set(path, roll()).get(path)
       expect(exceptions(thinned(linesOf(file), drops))).toEqual([])
     }), { numRuns, seed: 42, endOnFailure: true })
-  }, 600_000)
+  })
 
   it("are restored if they were empty structs", () => {
     const lines = linesOf("job.ndjson.gz").filter(({ event }) => event.resource !== "events")
