@@ -12,7 +12,7 @@ const most = 180
 
 interface Result {
   readonly wall_ms: number
-  readonly suite: ReadonlyArray<{ readonly status: string }>
+  readonly suite: ReadonlyArray<{ readonly id: string; readonly status: string }>
 }
 
 const play = (name: string, ...words: ReadonlyArray<string>): Result & { readonly cpu_s: number } => {
@@ -30,10 +30,11 @@ const play = (name: string, ...words: ReadonlyArray<string>): Result & { readonl
 }
 
 /** A failed case is played again, so it would also change the time. */
-const failures = (name: string, { suite }: Result): Measured => ({
-  name: `${name}: failed cases, of ${suite.length}`,
-  value: suite.filter(({ status }) => status === "failed").length,
-  unit: "cases"
+const failures = (name: string, { suite }: Result, expected: ReadonlyArray<string> = []): Measured => ({
+  name: `${name}: failed cases, of ${suite.length}${expected.length === 0 ? "" : `, besides ${expected.join(", ")}`}`,
+  value: suite.filter(({ id, status }) => status === "failed" && !expected.includes(id)).length,
+  unit: "cases",
+  most: 0
 })
 
 /** The adapters must have been built, or the times include that. */
@@ -43,11 +44,14 @@ export const suitesBench = (): ReadonlyArray<Measured> =>
     const result = play(name, "--jobs=1")
     return [
       { name: `${name}: the suite on virtual time`, value: result.cpu_s, unit: "CPU s", most },
-      { ...failures(name, result), most: 0 }
+      failures(name, result)
     ]
   })
 
-/** It needs kube-controller-manager on the PATH. The failures have no bound, because a release before 1.36 has some. */
+/** kube-controller-manager 1.34 updates a slice without ports although nothing has changed. */
+const expectedFailures = ["slice-1db9e6", "slice-5ff459", "slice-9c17b8"]
+
+/** It needs kube-controller-manager on the PATH. */
 export const realTimeSuiteBench = (): ReadonlyArray<Measured> => {
   const command = [
     "kube-controller-manager",
@@ -59,5 +63,5 @@ export const realTimeSuiteBench = (): ReadonlyArray<Measured> => {
   ]
   const result = play("endpoint-slice", "--", ...command)
   const time = { name: "endpoint-slice: the suite in real time", value: result.wall_ms / 1_000, unit: "s", most }
-  return [time, failures("endpoint-slice", result)]
+  return [time, failures("endpoint-slice", result, expectedFailures)]
 }
