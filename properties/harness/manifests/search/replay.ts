@@ -97,8 +97,6 @@ export const stepsOfPath = (
     if (step.mover !== undefined) list.move(step)
     else if (step.crashed !== undefined) list.crash(step.crashed)
     else if (step.change !== undefined) list.add(step.change.step!)
-    // A run cannot steer the evictions of a drain.
-    if (step.change?.step?.type === "drain") break
   }
   list.flush()
   return list.steps

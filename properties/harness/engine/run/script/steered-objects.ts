@@ -83,7 +83,9 @@ export class SteeredObjects {
   }
 
   takes({ turn: tried }: Attempt, turn: Turn): boolean {
-    const isSame = tried.do === (turn.do === "evict" ? "delete" : turn.do) && tried.object === turn.object
+    // The taint eviction controller evicts with a deletion.
+    const isSame =
+      (tried.do === turn.do || (tried.do === "delete" && turn.do === "evict")) && tried.object === turn.object
     return (
       isSame && tried.node === turn.node && tried.replicas === turn.replicas && hasCounts(tried.status, turn.status)
     )
@@ -108,6 +110,9 @@ export class SteeredObjects {
     }
     if (process.startsWith("kubelet/")) return this.#kubeletRequest(label, stored as Pod, request, process)
     if (request.verb === "delete") return { turn: { do: "delete", object: label }, sender: ownerLabelOf(label) }
+    if (request.verb === "create" && request.subresource === "eviction") {
+      return { turn: { do: "evict", object: label }, sender: `eviction of ${label}` }
+    }
     if (request.verb !== "create" || request.subresource !== "binding") return undefined
     const turn = { do: "bind", object: label, node: request.object.target.name! } as const
     return { turn, sender: this.senderOf(turn)! }

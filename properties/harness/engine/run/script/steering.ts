@@ -41,6 +41,8 @@ export class Steering {
   /** The override points through which it delays the components and breaks their ties. */
   readonly parts: Parts
   readonly #objects: SteeredObjects
+  /** Without an `evict` turn, a drain is not steered. */
+  readonly #hasEvictions: boolean
   #world!: World
   #crash!: Crash
   #gate!: RequestGate
@@ -58,6 +60,7 @@ export class Steering {
 
   constructor(steps: ReadonlyArray<Steer>) {
     this.#objects = new SteeredObjects(steps.flatMap(({ targets }) => targets))
+    this.#hasEvictions = steps.some(({ turns }) => turns.some((turn) => turn.do === "evict"))
     const maySync = (object: ApiObject): boolean =>
       this.#isFree(object) || this.#objects.labelOf(object) === syncOf(this.#turn)
     this.parts = {
@@ -169,7 +172,9 @@ export class Steering {
   }
 
   #attemptOf(request: Request, process: string): Attempt | undefined {
-    return process.startsWith("user/") ? undefined : this.#objects.attemptOf(request, process)
+    const attempt = this.#objects.attemptOf(request, process)
+    const isSteered = attempt?.turn.do === "evict" ? this.#hasEvictions : !process.startsWith("user/")
+    return isSteered ? attempt : undefined
   }
 
   #isFree(object: ApiObject): boolean {
