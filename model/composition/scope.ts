@@ -96,8 +96,8 @@ const partsOf = ({ movers, properties, sequences }: RuleScope): ReadonlyArray<ob
 
 /**
  * Declares that the scope's present movers, changes and properties treat all nodes and zones alike: none depends on a
- * name, or changes a Node's metadata. The search then merges the states that differ only in those names. A name that
- * the scope's objects or `laterObjects` mention stays distinct.
+ * name, stores a generated one, or changes a Node's metadata. The search then merges the states that differ only in
+ * those names. A name that the scope's objects or `laterObjects` mention stays distinct.
  */
 export const withSymmetry = (scope: RuleScope, laterObjects: ReadonlyArray<Stored> = []): RuleScope => ({
   ...scope,

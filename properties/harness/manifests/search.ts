@@ -2,18 +2,20 @@
  * Searches every order of the steps of a user's workloads, for `model-check -f` and `check -f`. A path counts as a
  * violation only if the simulator, steered along it, violates a property too.
  */
-import { type RuleBounds, type RuleProperty, withSymmetry } from "#model/composition/scope.ts"
+import { type RuleProperty, type RuleScope, withSymmetry } from "#model/composition/scope.ts"
 import type { Accepted } from "#model/events/steps.ts"
 import { isAccepted } from "#properties/application/accepted.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import { count } from "#properties/harness/engine/counts.ts"
 import { runYielding } from "#properties/harness/engine/processes/slices.ts"
-import { type RuleResult, type RuleVerdict, searchRules } from "#properties/harness/engine/search/composition.ts"
+import type { RuleVerdict } from "#properties/harness/engine/search/composition.ts"
 import { acceptable, type Task } from "#properties/harness/manifests/application/plan.ts"
 import { upgradeStep } from "#properties/harness/manifests/application/upgrade-steps.ts"
+import { searchCoarseFirst, type WorkloadResult } from "#properties/harness/manifests/search/coarse-first.ts"
 import { readsNodeNames } from "#properties/harness/manifests/search/expectations.ts"
 import { workloadsIn } from "#properties/harness/manifests/search/groups.ts"
 import { install, type Installation } from "#properties/harness/manifests/search/installation.ts"
+import { scoreMarginOf, withScoreMargin } from "#properties/harness/manifests/search/load.ts"
 import { type Replay, replay, withoutAutoscalers } from "#properties/harness/manifests/search/replay.ts"
 import * as scopes from "#properties/harness/manifests/search/scopes.ts"
 import { simulate, type SimulatedChange, type Simulation } from "#properties/harness/manifests/search/simulation.ts"
@@ -22,7 +24,7 @@ import { type Job, JobPlanner, type SearchPlan } from "#properties/harness/manif
 export interface Searched {
   readonly subject: string
   readonly change: scopes.WorkloadScope["change"]
-  readonly result: RuleResult
+  readonly result: WorkloadResult
   readonly seconds: number
   /** The replay of each verdict with a path, by the id of its property. */
   readonly replays: ReadonlyMap<string, Replay>
@@ -33,6 +35,7 @@ export interface WorkloadSearches {
   readonly searched: ReadonlyArray<Searched>
   /** Why a workload was not searched, or what its search leaves out. Each begins with the workload. */
   readonly gaps: ReadonlyArray<string>
+  readonly skipped?: ReadonlyArray<string>
   readonly simulation?: Simulation
 }
 
@@ -54,6 +57,7 @@ class WorkloadSearch {
     const installation = await install(plan.application, plan)
     const { isPartlyDeployed, isStopped, rejections } = installation.outcome
     if (isPartlyDeployed || isStopped || rejections.length > 0) return { installation, searched: [], gaps: [] }
+    for (const { broken, subject } of installation.outcome.violations) this.#announce(broken.id, subject)
     const old = plan.upgrade && (await install(plan.upgrade.from, plan))
     const planner = new JobPlanner(plan)
     const ofWorkloads = workloadsIn(installation)
@@ -68,7 +72,7 @@ class WorkloadSearch {
       )
       if (!hasFailed && !plan.signal.aborted) searched.push(await this.#search(job, index / jobs.length, searched))
     }
-    const searches = { installation, searched, gaps: [...planner.gaps] }
+    const searches = { installation, searched, gaps: [...planner.gaps], skipped: planner.skipped }
     if (plan.isAlone !== true || searched.some(({ result }) => result.end === "violation")) return searches
     return { ...searches, simulation: await simulate(this.#changesOf(jobs), installation.outcome.violations, plan) }
   }
@@ -85,7 +89,7 @@ class WorkloadSearch {
   }
 
   async #search(job: Job, done: number, earlier: ReadonlyArray<Searched>): Promise<Searched> {
-    const { bounds, choice, progress, signal } = this.#plan
+    const { choice, progress, signal } = this.#plan
     const { only = [], skip = [] } = choice
     const { subject } = job.group
     const { change, scope } = job.scope
@@ -98,12 +102,13 @@ class WorkloadSearch {
     const properties = checked.map((property) =>
       this.#waiversOf(job, property).length > 0 ? { ...property, isWarning: true } : property
     )
-    const search = async (more: RuleBounds): Promise<RuleResult> => {
+    const search = async (more: Partial<RuleScope>): Promise<WorkloadResult> => {
       const states_max = Math.min(this.#plan.states_max, this.#statesLeft ?? this.#plan.states_max)
       const onProgress = (states: number): void => progress(done, `searching ${scope.name}: ${count(states)} states`)
       const symmetric = withSymmetry({ ...scope, ...more, properties }, job.scope.laterObjects)
       const disabled = this.#plan.expectations.some(readsNodeNames) ? (["symmetry"] as const) : []
-      const result = await runYielding(searchRules(symmetric, { states_max, signal, onProgress, disabled }))
+      const options = { states_max, signal, onProgress, disabled }
+      const result = await runYielding(searchCoarseFirst({ ...job.scope, scope: symmetric }, options))
       if (this.#statesLeft !== undefined) this.#statesLeft -= result.states
       return {
         ...result,
@@ -111,16 +116,34 @@ class WorkloadSearch {
       }
     }
     const began_ms = performance.now()
-    const fresh = await search({})
-    const result =
-      bounds === undefined || fresh.end !== "complete" ? fresh : withWarningsOf(fresh, await search(bounds))
+    let result = await search({})
+    for (const more of this.#widenings(job, result)) {
+      if (result.end === "complete") result = withWarningsOf(result, await search(more))
+    }
     const seconds = (performance.now() - began_ms) / 1000
     const replays = new Map<string, Replay>()
     for (const verdict of result.verdicts.filter(({ violation }) => violation !== undefined)) {
       progress(done, `replaying ${verdict.property.id} of ${subject}`)
-      replays.set(verdict.property.id, await this.#replay(job, verdict))
+      const replayed = await this.#replay(job, verdict)
+      replays.set(verdict.property.id, replayed)
+      if (replayed.violation !== undefined && verdict.property.isWarning !== true) {
+        const { id } = replayed.violation.broken
+        this.#announce(id === "app.step-succeeds" ? verdict.property.id : id, replayed.violation.subject ?? subject)
+      }
     }
     return { subject, change, result, seconds, replays }
+  }
+
+  /** Each adds runs, whose paths are less likely to replay. A coarse scope already allows any score. */
+  #widenings({ group, installation, scope: { scope } }: Job, first: WorkloadResult): ReadonlyArray<Partial<RuleScope>> {
+    const { bounds, isAlone } = this.#plan
+    const margin = isAlone === true ? scoreMarginOf(installation, group) : 0
+    const loaded = margin === 0 ? {} : { movers: withScoreMargin(scope.movers, margin) }
+    return [...(margin === 0 || first.isCoarse ? [] : [loaded]), ...(bounds ? [{ ...loaded, ...bounds }] : [])]
+  }
+
+  #announce(id: string, subject: string | undefined): void {
+    if (!isAccepted(this.#plan.waived, id, subject ?? "")) this.#plan.announce?.(id, subject)
   }
 
   /** One stuck pod violates several liveness properties, so a waiver of one of them concerns them all. */
@@ -155,7 +178,7 @@ class WorkloadSearch {
 }
 
 /** A path with fresh views is the simpler one. */
-const withWarningsOf = (fresh: RuleResult, lagging: RuleResult): RuleResult => ({
+const withWarningsOf = (fresh: WorkloadResult, lagging: WorkloadResult): WorkloadResult => ({
   ...lagging,
   verdicts: lagging.verdicts.map((verdict, index) =>
     fresh.verdicts[index]!.violation ? fresh.verdicts[index]! : verdict

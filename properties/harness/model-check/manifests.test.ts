@@ -21,7 +21,8 @@ const modelCheck = (file, ...flags) =>
 const pathAfter = (label, stdout) => new RegExp(`${label} +(?:npx plimsoll replay )?(\\S+)`).exec(stdout)[1]
 
 it("finds the deadlock of two spread constraints, whose trace and scenario show it again", async () => {
-  const { status, stdout } = await modelCheck(example("broken"))
+  const { status, stderr, stdout } = await modelCheck(example("broken"))
+  expect(stderr).toContain("found a violation of app.rollout-finishes in Deployment default/web")
   expect(stdout).toMatch(/Liveness violation: app.rollout-finishes[^]*didn't match pod topology spread constraints/)
   expect(status).toBe(2)
   expect((await inProcess("replay", pathAfter("Replay", stdout))).stdout).toContain("same: ")
@@ -54,6 +55,29 @@ it("is inconclusive at its cap, and for a field that it does not model", async (
   expect(capped).toMatchObject({ status: 5, stdout: expect.stringContaining("raise --states-max") })
   const limited = await modelCheck(fileOf([web, object("v1", "ResourceQuota", "few", { hard: { pods: "9" } })]))
   expect(limited).toMatchObject({ status: 5, stdout: expect.stringContaining("does not model the ResourceQuota few") })
+})
+
+it("is inconclusive for a program's memory, and for a CronJob whose pods a constraint counts", async () => {
+  const term = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app: "backup" } } }
+  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } }
+  const { template } = workload("backup", { pod: { restartPolicy: "Never" } }).spec
+  const backup = object("batch/v1", "CronJob", "backup", { schedule: "0 5 * * *", jobTemplate: { spec: { template } } })
+  const shy = workload("web", { pod: { affinity }, settings: { memory: "1Gi" } })
+  const { status, stdout } = await modelCheck(fileOf([shy, backup]), "--faults", "none")
+  expect(stdout).toMatch(/the program setting memory[^]*the pod of the CronJob backup/)
+  expect(status).toBe(5)
+})
+
+it("lets the load of another workload put both replicas on one node", async () => {
+  // This constraint turns the default ones off, and treats all nodes alike.
+  const constraint = { topologyKey: "kubernetes.io/os", maxSkew: 1, whenUnsatisfiable: "DoNotSchedule" }
+  const requesting = (cpu) => ({ resources: { requests: { cpu } } })
+  const pod = { topologySpreadConstraints: [constraint] }
+  const small = workload("web", { spec: { replicas: 2 }, container: requesting("200m"), pod })
+  const large = workload("other", { spec: { replicas: 2 }, container: requesting("500m") })
+  const check = (objects) => modelCheck(fileOf(objects), "--expect", "available:node")
+  expect(await check([small])).toMatchObject({ status: 0 })
+  expect((await check([small, large])).stdout).toMatch(/Search +app.available after/)
 })
 
 it("a waiver accepts a deadlock and its consequences, and the search goes on", async () => {

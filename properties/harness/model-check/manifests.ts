@@ -139,7 +139,9 @@ const claimsOf = ({ plan, searches }: Checked): ReadonlyArray<Claim> => {
     result.verdicts.map((verdict) => ({ ...verdict, end: result.end }))
   )
   const claims = [...groupBy(verdicts, ({ property }) => property.id)].map(([id, all]): Claim => {
-    const isDecided = all.every(({ end, violation }) => end === "complete" || violation !== undefined)
+    const isDecided = all.every(
+      ({ end, isUndecided, violation }) => (end === "complete" && !isUndecided) || violation !== undefined
+    )
     return {
       id,
       says: all[0]!.property.says,
@@ -180,7 +182,7 @@ const undecidedOf = ({ plan, searches, versions }: Checked): ReadonlyArray<strin
   ]
 }
 
-const notCheckedIn = ({ plan, versions }: Checked): ReadonlyArray<string> => {
+const notCheckedIn = ({ plan, searches, versions }: Checked): ReadonlyArray<string> => {
   const others = plan.application.objects.filter(
     (object) => templateOf(object) !== undefined && !["Deployment", "StatefulSet", "DaemonSet"].includes(object.kind)
   )
@@ -188,6 +190,7 @@ const notCheckedIn = ({ plan, versions }: Checked): ReadonlyArray<string> => {
   return [
     ...others.map(({ kind, metadata }) => `${kind} ${metadata.name} was deployed once, and not searched`),
     ...requirements.map(({ name, under }) => `--expect ${name}:${under} needs the runs of check -f`),
+    ...(searches.skipped ?? []),
     ...versions.prepared.notSimulated
   ]
 }
@@ -228,15 +231,18 @@ const reportOf = async (checked: Checked, context: ModeContext): Promise<Report>
     json: () => ({
       bounds: { lag: plan.bounds?.lag?.scheduler ?? 0, crashes: flags.crashes, states_max: flags.statesMax },
       abstracted: summary.abstractions,
-      searches: searches.searched.map(({ change, result: { end, states, transitions }, seconds, subject }) => ({
-        subject,
-        change,
-        states,
-        transitions,
-        complete: end === "complete",
-        end,
-        seconds
-      }))
+      searches: searches.searched.map(
+        ({ change, result: { end, isCoarse = false, states, transitions }, seconds, subject }) => ({
+          subject,
+          change,
+          states,
+          transitions,
+          complete: end === "complete",
+          coarse: isCoarse,
+          end,
+          seconds
+        })
+      )
     })
   }
 }
@@ -266,6 +272,7 @@ export const checkWorkloads = async (flags: WorkloadFlags, context: ModeContext)
       seed: flags.seed,
       signal: context.signal,
       progress: (done, text) => context.progress.update(done, text),
+      announce: (id, subject) => context.progress.announce(id, subject),
       losesNodes: budget.classes.includes("lose-node"),
       waived: prepared.waivers,
       expectations: expectationsOf(flags.properties),

@@ -13,10 +13,11 @@ import { pathStepText } from "#properties/harness/engine/search/composition/turn
 import { prepare } from "#properties/harness/manifests/application/prepare.ts"
 import { runInputFor, withSimpleControlPlane } from "#properties/harness/manifests/application/run-input.ts"
 import { runTrial } from "#properties/harness/manifests/application/trial.ts"
-import { groupOf, workloadsIn } from "#properties/harness/manifests/search/groups.ts"
+import { budgetsOf, groupOf, workloadsIn } from "#properties/harness/manifests/search/groups.ts"
 import { stepsOfPath } from "#properties/harness/manifests/search/replay.ts"
-import { nodeLossOf, rolloutOf, scalingOf } from "#properties/harness/manifests/search/scopes.ts"
-import { workload } from "#properties/testing/applications.ts"
+import { drainOf, nodeLossOf, rolloutOf, scalingOf } from "#properties/harness/manifests/search/scopes.ts"
+import { object, workload } from "#properties/testing/applications.ts"
+import { controllers, placements } from "#properties/testing/searched-workloads.ts"
 import { withSymmetry } from "#model/composition/scope.ts"
 
 const parameters = {
@@ -25,34 +26,10 @@ const parameters = {
   endOnFailure: true
 }
 
-const labelSelector = { matchLabels: { app: "web" } }
-const host = "kubernetes.io/hostname"
-const spread = (topologyKey) => ({ maxSkew: 1, topologyKey, whenUnsatisfiable: "DoNotSchedule", labelSelector })
-const apart = { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: host, labelSelector }] }
-const placements = {
-  anywhere: {},
-  apart: { affinity: { podAntiAffinity: apart } },
-  spread: { topologySpreadConstraints: [spread("topology.kubernetes.io/zone"), spread(host)] }
-}
-
-const rolling = (maxSurge, maxUnavailable) => ({ type: "RollingUpdate", rollingUpdate: { maxSurge, maxUnavailable } })
-const volumeClaimTemplates = [
-  { metadata: { name: "data" }, spec: { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } } }
-]
-const controllers = [
-  ...[rolling(1, 0), rolling(0, 1), rolling(2, 1), { type: "Recreate" }].map((strategy) => ({
-    kind: "Deployment",
-    spec: { strategy }
-  })),
-  { kind: "StatefulSet", spec: { volumeClaimTemplates } },
-  { kind: "StatefulSet", spec: { podManagementPolicy: "Parallel", updateStrategy: { type: "RollingUpdate" } } },
-  ...[rolling(0, 2), rolling(1, 0)].map((updateStrategy) => ({ kind: "DaemonSet", spec: { updateStrategy } }))
-]
-
 const inputs = fc
   .record({
-    controller: fc.constantFrom(...controllers),
-    placement: fc.constantFrom(...Object.keys(placements)),
+    controller: fc.constantFrom(...Object.values(controllers)),
+    placement: fc.constantFrom("anywhere", "apart", "spread"),
     replicas: fc.constantFrom(3, 2, 1),
     zones: fc.constantFrom(2, 1),
     change: fc.constantFrom("rollout", "rollout", "more", "fewer", "loss"),
@@ -60,10 +37,14 @@ const inputs = fc
   })
   .filter(({ change, controller }) => controller.kind !== "DaemonSet" || ["rollout", "loss"].includes(change))
 
-const applicationOf = ({ controller: { kind, spec }, placement, replicas, zones }) => {
+const budget = object("policy/v1", "PodDisruptionBudget", "web", { maxUnavailable: 2, selector: {} })
+
+const applicationOf = ({ change, controller: { kind, spec }, placement, replicas, zones }) => {
   const sized = kind === "DaemonSet" ? spec : { ...spec, replicas }
-  const object = workload("web", { kind, spec: sized, pod: placements[placement] })
-  return prepare([{ object, file: "web.yaml", lineOf: () => 1 }], { cluster: { nodes: 3, zones } }).application
+  const web = workload("web", { kind, spec: sized, pod: placements[placement] })
+  const objects = change === "drain" ? [web, budget] : [web]
+  const manifests = objects.map((one) => ({ object: one, file: "web.yaml", lineOf: () => 1 }))
+  return prepare(manifests, { cluster: { nodes: 3, zones } }).application
 }
 
 const sizeOf = ({ change, replicas }) => replicas + (change === "more" ? 1 : -1)
@@ -72,6 +53,7 @@ const scopeOf = (input, application, objects) => {
   const installation = { application, objects }
   const group = groupOf(installation, workloadsIn(installation)[0], () => false)
   const demands = { requirements: [], expected: [], kinds: [], objects: [] }
+  if (input.change === "drain") return drainOf(group, { ...demands, objects: budgetsOf(installation, group) }).scope
   if (input.change === "rollout") return rolloutOf(group, demands).scope
   return (input.change === "loss" ? nodeLossOf(group, demands) : scalingOf(group, demands, [sizeOf(input)])).scope
 }
@@ -111,7 +93,8 @@ const summaryOf = (objects) => {
 }
 
 /** The first of the summaries that no path of the search reaches through the earlier ones. */
-const firstUnmatched = (scope, summaries) => {
+const firstUnmatched = (scope, all, reduced = (summary) => summary) => {
+  const summaries = all.map(reduced).filter((summary, index, others) => summary !== others[index - 1])
   const model = modelOf(scope, ["symmetry"])
   const keyOf = (state) => model.fingerprint(state)
   const summaryIn = model.ofState(({ objects }) => summaryOf([...objects.pods.all(), ...objects.replicasets.all()]))
@@ -121,7 +104,7 @@ const firstUnmatched = (scope, summaries) => {
     // A step that leaves the summary as it is adds its target to the states of this round.
     for (const state of states.values()) {
       for (const { to } of model.stepsFrom(state)) {
-        const summary = summaryIn(to)
+        const summary = reduced(summaryIn(to))
         if (summary === summaries[index]) states.set(keyOf(to), to)
         else if (summary === wanted) next.set(keyOf(to), to)
       }
@@ -154,21 +137,26 @@ const simulated = (input) => {
 /** The simulator's caches lag by milliseconds, in which a burst of writes may be committed. */
 const lag = { "controller-manager": 6, scheduler: 6 }
 
-it("every simulated run is a path of the search", () => {
+/** With fresh views, the search writes a stale count of the simulator earlier, when it was still true. */
+const withoutCounts = (summary) => summary.replaceAll(/has \d+ of/g, "has the size")
+
+it("every simulated run is a path of the search, with lag and at the default bounds", () => {
   const isPath = (input) => {
     const { scope, summaries } = simulated(input)
     expect(summaries.length).toBeGreaterThan(4)
     expect(firstUnmatched({ ...scope, lag }, summaries)).toBeUndefined()
+    expect(firstUnmatched(scope, summaries, withoutCounts)).toBeUndefined()
   }
   fc.assert(fc.property(inputs, isPath), parameters)
 })
 
 it("a run is no path of a search in which the scheduler lacks a candidate", () => {
-  const input = { controller: controllers[0], placement: "apart", replicas: 2, zones: 1, change: "more", seed: 1 }
+  const input = { controller: controllers.surging, placement: "apart", replicas: 2, zones: 1, change: "more", seed: 1 }
   const { scope, summaries } = simulated(input)
   const firstOnly = (mover) => ({ ...mover, syncs: (...view) => [...mover.syncs(...view)].slice(0, 1) })
   const movers = scope.movers.map((mover) => (mover.process === "scheduler" ? firstOnly(mover) : mover))
   expect(firstUnmatched({ ...scope, lag, movers }, summaries)?.to).toMatch(/pod on node-/)
+  expect(firstUnmatched({ ...scope, movers }, summaries, withoutCounts)?.to).toMatch(/pod on node-/)
 })
 
 /** The path that these choices among the steps give. It ends when nothing moves, or when they are used up. */
@@ -198,8 +186,23 @@ it("the simulator can be steered along a path of the search", () => {
   fc.assert(fc.property(inputs, choices, replays), parameters)
 })
 
+it("the evictions of a drain wait for their turns", () => {
+  const input = { controller: controllers.surging, placement: "anywhere", replicas: 6, zones: 1, change: "drain" }
+  const application = applicationOf(input)
+  const { installed } = play(application, [{ type: "advance", by_ms: 1 }], 1)
+  // The first choice is always a controller's, so each replacement is ready before the next eviction.
+  const path = walk(scopeOf(input, application, installed), Array(200).fill(0))
+  const steps = stepsOfPath(workloadsIn({ objects: installed }), path)
+  expect(steps.at(-1).turns.filter((turn) => turn.do === "evict")).toHaveLength(2)
+  const terminating = new Set()
+  const { outcome } = play(application, steps, 1, (objects) =>
+    terminating.add(objects.filter(hasDeletionTimestamp).length)
+  )
+  expect([outcome.missedTurn, Math.max(...terminating)]).toEqual([undefined, 1])
+})
+
 it("a turn from a stale cache needs `lacks`, and the first turn that is not taken is named", () => {
-  const application = applicationOf({ controller: controllers[0], placement: "anywhere", replicas: 2, zones: 1 })
+  const application = applicationOf({ controller: controllers.surging, placement: "anywhere", replicas: 2, zones: 1 })
   const targets = [{ resource: "deployments", kind: "Deployment", namespace: "default", name: "web" }]
   const [first, second] = application.topology.workers.map(({ name }) => name)
   const missedWith = (last) => {

@@ -20,7 +20,7 @@ it.each([
   ["upgrade-refused", "named", upgrade, 1, "app.step-succeeds"],
   ["neighbour-capacity", "small", faultFree, 2, "app.rollout-finishes"],
   ["neighbour-preferred", "three", ["--expect", "available:node"], 1, "app.available"],
-  ["own-webhook", "three", faultFree, 2, "the search does not model the webhook"],
+  ["own-webhook", "three", faultFree, 2, "does not model the ValidatingWebhookConfiguration"],
   ["hpa-above-12", "uneven", faultFree, 5, "was not scaled to 20 replicas"],
   ["unwritten-field", "three", expecting("unwritten"), 1, "reads the field conditions"],
   ["expectation-names-node", "small", expecting("node"), 1, "expect.not-there"],

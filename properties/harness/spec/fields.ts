@@ -1,4 +1,5 @@
 /** The table of fields as data. */
+import { annotationsInSearch, fieldsInSearch, type InSearch } from "#model/internal/searched-fields.ts"
 import { allRows, type NamedRow } from "#model/objects/fields.ts"
 import type { Step } from "#model/objects/fields/row.ts"
 
@@ -12,6 +13,7 @@ export interface GapSpec {
 
 export interface FieldRowSpec extends Pick<NamedRow, "by" | "isAnnotation" | "name" | "support" | "type"> {
   readonly note: string
+  readonly search: InSearch | null
   readonly gaps: ReadonlyArray<GapSpec>
 }
 
@@ -23,6 +25,7 @@ export const fieldSpecs = (): ReadonlyArray<FieldRowSpec> =>
     support,
     by,
     note,
+    search: (isAnnotation ? annotationsInSearch : fieldsInSearch)[type]?.[name] ?? null,
     gaps: gaps.map(({ decides, isAssumption = false, says, unspecifiedFor = [], when }) => ({
       decides,
       says,

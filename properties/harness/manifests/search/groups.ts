@@ -8,9 +8,10 @@ import type { ScriptObject } from "#model/events/steps.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { nodeConditions } from "#model/kubelet/steps.ts"
 import type { Node } from "#model/objects/node.ts"
+import { covers, newPodDisruptionBudget, type PodDisruptionBudget } from "#model/objects/pod-disruption-budget.ts"
 import type { Pod, PodSpec } from "#model/objects/pod.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { isActive } from "#model/pod/phase.ts"
+import { isActive, isOver } from "#model/pod/phase.ts"
 import { matchesSelector } from "#model/scheduler/fit.ts"
 import { collide, requiredTerms, termSelects, usesHostPorts } from "#model/scheduler/inter-pod-constraints.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
@@ -38,6 +39,21 @@ export const workloadsIn = (installation: Installation): ReadonlyArray<Workload>
 ]
 
 const activePods = (installation: Installation): ReadonlyArray<Pod> => ofKind(installation, "Pod").filter(isActive)
+
+/** A CronJob may start its pod at any time, on any node. */
+const laterPods = (installation: Installation): ReadonlyArray<Pod> =>
+  ofKind(installation, "CronJob")
+    .filter(({ spec }) => spec.suspend !== true)
+    .map(({ metadata: { name, namespace }, spec: { jobTemplate } }) => {
+      const { metadata, spec } = jobTemplate.spec!.template
+      return { metadata: { ...metadata, name: `of the CronJob ${name}`, namespace }, spec, status: {} } as Pod
+    })
+
+/** The pods that may take capacity, apart from these. */
+export const otherPods = (installation: Installation, own: ReadonlyArray<Pod>): ReadonlyArray<Pod> => [
+  ...ofKind(installation, "Pod").filter((pod) => !isOver(pod) && Boolean(pod.spec.nodeName) && !own.includes(pod)),
+  ...laterPods(installation)
+]
 
 export const podsOf = (installation: Installation, workload: Workload): ReadonlyArray<Pod> => {
   const { metadata, spec } = workload
@@ -84,6 +100,13 @@ export const asCreated = <Created extends ApiObject>(object: Created): Created =
     status: {}
   }
 }
+
+/** The PDBs of the group's pods, as they were created. */
+export const budgetsOf = (installation: Installation, group: Group): ReadonlyArray<PodDisruptionBudget> =>
+  ofKind(installation, "PodDisruptionBudget")
+    .filter((budget) => group.pods.some(({ metadata }) => covers(budget, metadata)))
+    .map(asCreated)
+    .map(newPodDisruptionBudget)
 
 /** The template gets what admission has added to a pod, and loses its claims. */
 const admittedSpec = (workload: Workload, sample: Pod | undefined): PodSpec => {
@@ -134,11 +157,12 @@ export const groupOf = (
   const candidates = workloadsIn(installation).filter(
     ({ metadata }) => metadata.namespace === workload.metadata.namespace
   )
+  const all = [...activePods(installation), ...laterPods(installation)]
   // The list grows while it is read.
   for (const member of members) {
     const [pod] = podsOf(installation, member)
     if (pod === undefined) continue
-    for (const other of activePods(installation).filter((one) => dependsOn(pod, one) || areLinked(pod, one))) {
+    for (const other of all.filter((one) => dependsOn(pod, one) || areLinked(pod, one))) {
       const owner = candidates.find((candidate) => podsOf(installation, candidate).includes(other))
       if (owner === undefined) strangers.add(other)
       else if (!members.includes(owner)) members.push(owner)

@@ -6,7 +6,7 @@ import type { Expectation } from "#model/events/expectation.ts"
 import type { Accepted } from "#model/events/steps.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
-import { covers, newPodDisruptionBudget, type PodDisruptionBudget } from "#model/objects/pod-disruption-budget.ts"
+import { covers, type PodDisruptionBudget } from "#model/objects/pod-disruption-budget.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isAccepted } from "#properties/application/accepted.ts"
 import { isSelected } from "#properties/framework/expectations/selection.ts"
@@ -23,8 +23,8 @@ import {
   whyUnsearchable
 } from "#properties/harness/manifests/search/expectations.ts"
 import {
-  asCreated,
   asSearched,
+  budgetsOf,
   type Group,
   groupOf,
   nodesFor,
@@ -43,6 +43,8 @@ export interface SearchPlan extends Pick<Plan, "application" | "progress" | "run
   readonly waived: ReadonlyArray<Accepted>
   readonly choice: Choice
   readonly expectations: ReadonlyArray<Expectation>
+  /** Receives a violation without a waiver as soon as a run has shown it. */
+  readonly announce?: (id: string, subject: string | undefined) => void
   /** Chooses the workloads. */
   readonly includes: (workload: Workload) => boolean
   /** They are tried if fresh views give no violation. */
@@ -58,16 +60,11 @@ export interface Job {
   readonly scope: scopes.WorkloadScope
 }
 
-/** The PDBs of the group's pods, as they were created. */
-const budgetsOf = (installation: Installation, group: Group): ReadonlyArray<PodDisruptionBudget> =>
-  ofKind(installation, "PodDisruptionBudget")
-    .filter((budget) => group.pods.some(({ metadata }) => covers(budget, metadata)))
-    .map(asCreated)
-    .map(newPodDisruptionBudget)
-
 export class JobPlanner {
   /** Why a workload is not searched, or what its search leaves out. */
   readonly gaps = new Set<string>()
+  /** The changes that are not searched, because the manifests rule them out. */
+  readonly skipped: Array<string> = []
   readonly #plan: SearchPlan
   readonly #expectations: ReadonlyArray<Expectation>
 
@@ -162,6 +159,10 @@ export class JobPlanner {
     const sizes = wanted.filter((size) => size <= pods_max + 1)
     if (sizes.length < wanted.length) {
       this.gaps.add(`${group.subject} was not scaled to ${Math.max(...wanted)} replicas, too many for the search`)
+    }
+    const { spec } = group.workloads[0]!
+    if ("replicas" in spec && !wanted.includes(spec.replicas + 1)) {
+      this.skipped.push(`${group.subject} was not scaled up: its manifests allow no more replicas on this cluster`)
     }
     const all = [
       scopes.rolloutOf(group, demands),

@@ -10,7 +10,7 @@ import type { Replay } from "#properties/harness/manifests/search/replay.ts"
 export const abstractions: ReadonlyArray<string> = [
   ...ofEveryScope,
   "each workload runs alone, or with those that its constraints, its PDBs or a lack of capacity concern",
-  "the requests of other pods do not count in the scheduler's scores",
+  "in the scheduler's scores, any node may have as much load from other pods as the busiest one after the installation",
   "an HPA changes the size only in the search of scaling; a replay deletes it, in place of a steady load",
   "a volume only keeps its pod in one zone"
 ]
@@ -24,8 +24,10 @@ const endings: Readonly<Record<RuleResult["end"], string>> = {
 
 const titleOf = ({ change, subject }: Searched): string => `${subject}, ${change}`
 
-export const searchLine = (searched: Searched): string =>
-  `${titleOf(searched)}: ${plural(searched.result.states, "state")}, ${endings[searched.result.end]}`
+export const searchLine = (searched: Searched): string => {
+  const { end, isCoarse, states } = searched.result
+  return `${titleOf(searched)}: ${plural(states, isCoarse ? "coarse state" : "state")}, ${endings[end]}`
+}
 
 export const cappedLines = ({ searched }: WorkloadSearches): ReadonlyArray<string> =>
   searched

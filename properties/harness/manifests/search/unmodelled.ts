@@ -1,18 +1,24 @@
-/** Finds what could change a workload's behaviour, and the search leaves out. The verdict is then inconclusive. */
+/**
+ * Finds what could change a workload's behaviour, and the search leaves out. The verdict is then inconclusive.
+ * model/internal/searched-fields.ts lists the kinds and fields that the search has.
+ */
 import { desiredCountOn, type Workload } from "#model/composition/workloads.ts"
 import { controllerOf } from "#model/controller.ts"
 import { surgeOf } from "#model/controllers/deployment/sets.ts"
-import { keyOf } from "#model/kinds.ts"
+import { kindsInSearch, unsearchedFieldsOf } from "#model/internal/searched-fields.ts"
+import { type ApiObject, keyOf } from "#model/kinds.ts"
+import { locate } from "#model/kinds/catalogue.ts"
+import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { annotatedSettings, imageSettings } from "#model/objects/programs/settings.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { claimsOf } from "#model/objects/volume-constants.ts"
-import { isOver } from "#model/pod/phase.ts"
 import { add, fits, hasDefaultScheduler, isTolerated, selectsNode, type Sums } from "#model/scheduler/fit.ts"
 import { isGated } from "#model/scheduler/view.ts"
 import { selectedNode } from "#model/internal/zonal-volumes.ts"
-import type { Group } from "#properties/harness/manifests/search/groups.ts"
+import { nameOf } from "#properties/framework/property/declaration.ts"
+import { budgetsOf, type Group, otherPods, workloadsIn } from "#properties/harness/manifests/search/groups.ts"
 import { type Installation, ofKind } from "#properties/harness/manifests/search/installation.ts"
 import { pods_max } from "#properties/harness/manifests/search/sizes.ts"
 import type { Schemas } from "#model/objects/metadata.ts"
@@ -40,7 +46,7 @@ export const obstacleOf = (group: Group): string | undefined => {
 /** True for a claim of a StatefulSet whose volume was made in the zone of the pod's first node, wherever that was. */
 const isZonal = (installation: Installation, pod: Pod, key: string): boolean => {
   const claim = ofKind(installation, "PersistentVolumeClaim").find((other) => keyOf(other) === key)
-  if (controllerOf(pod)?.kind !== "StatefulSet" || !key.endsWith(`-${pod.metadata.name}`)) return false
+  if (!key.endsWith(`-${pod.metadata.name}`)) return false
   if (claim?.metadata.annotations?.[selectedNode] === undefined) return false
   const storageClass = ofKind(installation, "StorageClass").find(
     ({ metadata }) => metadata.name === claim.spec.storageClassName
@@ -53,12 +59,23 @@ const isZonal = (installation: Installation, pod: Pod, key: string): boolean => 
   return keys.join() === zoneLabel && (storageClass?.allowedTopologies ?? []).length === 0
 }
 
-const hasNeeds = ({ application }: Installation, { metadata, spec }: Pod): boolean =>
-  [...(spec.initContainers ?? []), ...spec.containers].some(({ image, name }) => {
-    const annotations = metadata.annotations ?? {}
-    const ofImage = imageSettings(application.topology.programs ?? [], image)
-    const settings = { ...ofImage, ...annotatedSettings(annotations), ...annotatedSettings(annotations, name) }
-    return [...(settings["start-needs"] ?? []), ...(settings["ready-needs"] ?? [])].length > 0
+/** These program settings have the same effect in every order of steps. An init container is also meant to exit. */
+const simulatedSettings: ReadonlyArray<string> = ["ports", "shutdown", "startup"]
+const simulatedInitSettings: ReadonlyArray<string> = [...simulatedSettings, "exit-code", "run-time"]
+
+const unsearchedSettingsOf = ({ application }: Installation, { metadata, spec }: Pod): ReadonlyArray<string> =>
+  [...(spec.initContainers ?? []), ...spec.containers].flatMap((container) => {
+    const { annotations } = metadata
+    const ofImage = imageSettings(application.topology.programs ?? [], container.image)
+    const settings = {
+      ...ofImage,
+      ...annotatedSettings(annotations),
+      ...annotatedSettings(annotations, container.name)
+    }
+    const simulated = spec.containers.includes(container) ? simulatedSettings : simulatedInitSettings
+    return Object.entries(settings)
+      .filter(([name, value]) => name !== "image" && !simulated.includes(name) && !["", "forever"].includes(`${value}`))
+      .map(([name]) => name)
   })
 
 /** How many such pods the node holds beside these, up to `most`. */
@@ -75,7 +92,7 @@ const roomFor = (pod: Pod, node: Group["nodes"][number], others: ReadonlyArray<P
  * pods than the even share at the peak of a rollout with one node lost. Pod affinity can draw them all to one node.
  */
 export const isCrowded = (installation: Installation, group: Group): boolean => {
-  const others = ofKind(installation, "Pod").filter((pod) => !isOver(pod) && !group.pods.includes(pod))
+  const others = otherPods(installation, group.pods)
   const peak = group.workloads.reduce((sum, workload) => sum + peakOf(group, workload), 0)
   return group.pods.some((pod) => {
     const usable = group.nodes.filter(
@@ -84,41 +101,84 @@ export const isCrowded = (installation: Installation, group: Group): boolean => 
     const sharing = pod.spec.affinity?.podAffinity === undefined ? Math.max(1, usable.length - 1) : 1
     const share = Math.ceil(peak / sharing)
     return usable.some((node) => {
-      const there = others.filter(({ spec }) => spec.nodeName === node.metadata.name)
+      const there = others.filter(({ spec }) => spec.nodeName === undefined || spec.nodeName === node.metadata.name)
       return roomFor(pod, node, there, share) < roomFor(pod, node, [], share)
     })
   })
 }
 
 type Webhooks = Schemas["io.k8s.api.admissionregistration.v1.ValidatingWebhookConfiguration"]
+type Policy = Schemas["io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicy"]
 const writtenResources = /^(?:\*|pods|replicasets|controllerrevisions|persistentvolumeclaims)(?:\/|$)/
 
-/** The webhooks that refuse the components' writes while the pods behind their Service are down. */
-const blockingWebhooks = ({ objects }: Installation): ReadonlyArray<string> =>
-  objects
-    .filter(({ kind }) => kind.endsWith("WebhookConfiguration"))
-    .flatMap((object) => (object as Webhooks).webhooks ?? [])
-    .filter(({ clientConfig, failurePolicy }) => clientConfig.service !== undefined && failurePolicy !== "Ignore")
-    .filter(({ rules = [] }) =>
-      rules.some(({ resources = [] }) => resources.some((name) => writtenResources.test(name)))
-    )
-    .map(({ name }) => name)
+const matchesWrites = (rules: ReadonlyArray<{ readonly resources?: ReadonlyArray<string> }> = []): boolean =>
+  rules.some(({ resources = [] }) => resources.some((name) => writtenResources.test(name)))
+
+/** A webhook refuses the components' writes while the pods behind its Service are down. */
+const hasBlockingWebhook = ({ webhooks = [] }: Webhooks): boolean =>
+  webhooks.some((one) => one.clientConfig.service && one.failurePolicy !== "Ignore" && matchesWrites(one.rules))
+
+/** For an object of a kind that the search lacks. The answer is true unless its kind has a reason against it. */
+const canAffect = (object: ApiObject, { workloads }: Group): boolean => {
+  const isInNamespace = object.metadata.namespace === workloads[0]!.metadata.namespace
+  switch (object.kind as string) {
+    case "MutatingWebhookConfiguration":
+    case "ValidatingWebhookConfiguration":
+      return hasBlockingWebhook(object as Webhooks)
+    case "MutatingAdmissionPolicy":
+    case "ValidatingAdmissionPolicy":
+      return matchesWrites((object as Policy).spec?.matchConstraints?.resourceRules)
+    case "ResourceQuota":
+      return isInNamespace
+    // A workload may have adopted these.
+    case "Pod":
+    case "ReplicaSet":
+      return isInNamespace && controllerOf(object) !== undefined
+    // Only their pods matter, as strangers or by their requests.
+    case "CronJob":
+    case "Job":
+    case "ReplicationController":
+      return false
+    default:
+      return true
+  }
+}
+
+/** No component acts on a custom resource. */
+const isOfUnsearchedKind = ({ apiVersion, kind }: ApiObject): boolean =>
+  locate(apiVersion, kind) !== undefined && !(kind in kindsInSearch) && !(kind in kindsWithoutRows)
+
+/** What the table of fields does not list for the search. */
+function* unlistedIn(installation: Installation, group: Group): Generator<string> {
+  const members = group.workloads.map(nameOf)
+  const stored = workloadsIn(installation).filter((workload) => members.includes(nameOf(workload)))
+  for (const object of [...stored, ...budgetsOf(installation, group)]) {
+    const owner = nameOf(object) === group.subject ? "" : ` of ${nameOf(object)}`
+    for (const field of unsearchedFieldsOf(object)) yield field + owner
+  }
+  const applied = new Set(installation.application.objects.map((object) => nameOf(object as ApiObject)))
+  for (const object of installation.objects.filter(isOfUnsearchedKind)) {
+    const isOfController = controllerOf(object) !== undefined && !applied.has(nameOf(object))
+    if (!isOfController && canAffect(object, group)) yield `the ${object.kind} ${object.metadata.name}`
+  }
+  for (const name of group.pods.flatMap((pod) => unsearchedSettingsOf(installation, pod))) {
+    yield `the program setting ${name}`
+  }
+}
 
 /** Each completes "the search does not model …". */
 export function* unmodelledIn(installation: Installation, group: Group): Generator<string> {
-  const { pods, strangers, workloads } = group
-  const claim = pods.flatMap((pod) => claimsOf(pod).filter((key) => !isZonal(installation, pod, key)))[0]
+  const { pods, strangers } = group
+  yield* unlistedIn(installation, group)
+  const claim = pods
+    .filter((pod) => controllerOf(pod)?.kind === "StatefulSet")
+    .flatMap((pod) => claimsOf(pod).filter((key) => !isZonal(installation, pod, key)))[0]
   if (claim !== undefined) yield `the volume of the PVC ${claim}`
-  if (pods.some((pod) => hasNeeds(installation, pod))) yield "what a container needs of other pods"
   if (new Set(pods.map(({ spec }) => spec.priority ?? 0)).size > 1)
     yield "preemption among pods of different priorities"
   if (strangers.length > 0) yield `the pod ${strangers[0]!.metadata.name}, which its constraints concern`
-  const { namespace } = workloads[0]!.metadata
-  const quota = ofKind(installation, "ResourceQuota").find(({ metadata }) => metadata.namespace === namespace)
-  if (quota !== undefined) yield `the ResourceQuota ${quota.metadata.name}`
   if (installation.application.topology.cloud?.groups.some(({ size_max, size_min }) => size_max > size_min)) {
     yield "the autoscaling of nodes"
   }
-  for (const webhook of blockingWebhooks(installation)) yield `the webhook ${webhook}`
   if (isCrowded(installation, group)) yield "the capacity that the pods of other workloads take"
 }
