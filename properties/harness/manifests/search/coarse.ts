@@ -2,7 +2,8 @@
  * A reduction: a coarse scope with fewer states, in which every run of the exact scope has a counterpart with the same
  * ReplicaSets, and the same active and ready pods. Its violations may be false.
  * - The scheduler takes any feasible node. That only adds runs, and leaves the same pods without a node.
- * - A Deployment's or DaemonSet's deleted pod is removed at once. A terminating pod can only delay other steps.
+ * - A Deployment's deleted pod is removed at once, because it can only delay other steps. That is not so for a
+ *   DaemonSet: it fills an empty node first, but goes on with its update while a pod terminates there.
  * - Nodes that no filter distinguishes are merged (coarse-nodes.ts). A ReplicaSet then ranks pods without their nodes.
  *
  * A fair run may have an unfair counterpart, so the coarse scope must have no loop at all. Every exact run then ends in
@@ -85,7 +86,6 @@ const coarseReplicaSets = (steps: Steps<View, Write>, areNodesMerged: boolean): 
 
 const coarseMover = (mover: Mover, areNodesMerged: boolean): Mover => {
   if (mover.process === "scheduler") return schedulerMover(false).without!("hasHighestScore")
-  if (mover.of === "daemonsets") return withoutGracePeriod(mover)
   if (mover.of !== "replicasets") return mover
   return withoutGracePeriod(coarseReplicaSets(mover as Mover & Steps<View, Write>, areNodesMerged))
 }

@@ -105,7 +105,9 @@ it("the coarse scope has a counterpart of every state, and changes no verdict", 
     change: fc.constantFrom("rollout", "upgrade", "scaling")
   }
   const outcomes = new Set()
-  for (const setting of sampleOf(fields, 25)) {
+  // This DaemonSet deletes its last old pod while another one is still terminating.
+  const daemons = { controller: "daemons", before: {}, zones: "aab", change: "upgrade", after: { placement: "apart" } }
+  for (const setting of [daemons, ...sampleOf(fields, 25)]) {
     const made = scopeOf(setting)
     const [ofExact, ofCoarse] = [new Set(), new Set()]
     const result = runBlocking(searchCoarseFirst(made))
