@@ -3,7 +3,7 @@
  * attach.
  * Source: kubernetes apis/storage/validation ValidateCSINode and related, v1.36.
  */
-import { type Causes, duplicate, immutable, invalidValue, positive, required } from "#model/objects/causes.ts"
+import { type Causes, duplicate, immutable, invalidValue, notNegative, required } from "#model/objects/causes.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { ObjectMeta, Replace, Schemas } from "#model/objects/metadata.ts"
 import { validateMeta } from "#model/objects/metadata-rules.ts"
@@ -26,7 +26,7 @@ export const validateCSINode = ({ metadata, spec: { drivers } }: CSINode): Cause
       ...(name === "" ? [required(`${at}.name`)] : []),
       ...(drivers.findIndex((one) => one.name === name) < i ? [duplicate(`${at}.name`, name)] : []),
       ...(nodeID === "" ? [required(`${at}.nodeID`)] : []),
-      ...positive(`${at}.allocatable.count`, allocatable?.count)
+      ...notNegative(`${at}.allocatable.count`, allocatable?.count)
     ]
   })
 ]
