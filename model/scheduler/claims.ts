@@ -64,11 +64,20 @@ interface Neighbour {
 type Demand = (node: Node) => ReadonlyArray<string>
 const when = (isSo: boolean, reason: string): ReadonlyArray<string> => isSo ? [reason] : []
 
-const places = ["topology.kubernetes.io/zone", "topology.kubernetes.io/region"]
-/** Compares zone and region labels. A node without them matches any volume. */
-export const isInPlace = ({ metadata: { labels = {} } }: PersistentVolume, { metadata }: Node): boolean =>
-  places.every((key) => metadata.labels?.[key] === undefined) || places.every((key) =>
-    labels[key] === undefined || labels[key].split("__").some((value) => value === metadata.labels?.[key]))
+/** By a volume's label: the node's labels that it is compared with. The first one that the node has counts. */
+const places = ["zone", "region"].flatMap((level) => {
+  const [current, beta] = [`topology.kubernetes.io/${level}`, `failure-domain.beta.kubernetes.io/${level}`]
+  return [{ ofVolume: current, ofNode: [current] }, { ofVolume: beta, ofNode: [beta, current] }]
+})
+/** Compares zone and region labels. A node without them matches any volume, and a malformed list any node. */
+export const isInPlace = ({ metadata: { labels = {} } }: PersistentVolume, { metadata }: Node): boolean => {
+  const pairs = places.map(({ ofNode, ofVolume }) => ({
+    allowed: labels[ofVolume]?.split("__"),
+    actual: ofNode.map((key) => metadata.labels?.[key]).find((value) => value !== undefined)
+  }))
+  return pairs.every(({ actual }) => actual === undefined)
+    || pairs.every(({ actual, allowed }) => allowed?.some((value) => value === "" || value === actual) ?? true)
+}
 
 export const isExclusive = (claim: Claim | undefined): boolean =>
   claim?.spec.accessModes.includes("ReadWriteOncePod") === true

@@ -18,7 +18,7 @@ export const nodeVolumeLimits: Plugin = {
       if (limit === undefined) return undefined
       const claimsOnNode = new Set<string>()
       for (const other of pods.values()) for (const key of claimsOf(other.pod)) claimsOnNode.add(key)
-      const newClaimCount = podClaims.filter((key) => !claimsOnNode.has(key)).length
+      const newClaimCount = new Set(podClaims.filter((key) => !claimsOnNode.has(key))).size
       return newClaimCount > 0 && claimsOnNode.size + newClaimCount > limit ? limitExceeded : undefined
     }
   },

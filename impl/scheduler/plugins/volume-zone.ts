@@ -1,18 +1,25 @@
 /**
  * VolumeZone: accepts only nodes that match the zone and region labels of the pod's volumes.
  * Source: plugins/volumezone/volume_zone.go, v1.36.
- * Deviates: VolumeZone does not read the `failure-domain.beta` labels from before Kubernetes 1.17.
  */
 import { type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import type { Labels } from "#impl/scheduler/node-info.ts"
 import { claimsOf } from "#model/objects/volume-constants.ts"
 
 const zoneConflict = rejection("node(s) had no available volume zone", true)
-const keys = ["topology.kubernetes.io/zone", "topology.kubernetes.io/region"] as const
+const betaPrefix = "failure-domain.beta.kubernetes.io/"
+const currentPrefix = "topology.kubernetes.io/"
+const keys = [betaPrefix, currentPrefix].flatMap((prefix) => [`${prefix}zone`, `${prefix}region`])
 
-/** A volume may be in several zones: "zone-a__zone-b". A node with neither label matches every volume. */
+/** A volume may be in several zones: "zone-a__zone-b". A list with an empty item is ignored. */
+const matchesLabel = (volume: Labels, node: Labels, key: string): boolean => {
+  const zones = (volume[key] ?? "").split("__")
+  return zones.includes("") || zones.includes(node[key] ?? node[key.replace(betaPrefix, currentPrefix)] ?? "")
+}
+
+/** A node with none of the labels matches every volume. */
 const matchesZone = (volume: Labels, node: Labels): boolean => keys.every((key) => node[key] === undefined)
-  || keys.every((key) => volume[key] === undefined || volume[key].split("__").includes(node[key] ?? ""))
+  || keys.every((key) => matchesLabel(volume, node, key))
 
 export const volumeZone: Plugin = {
   name: "VolumeZone",
