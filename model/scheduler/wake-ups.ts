@@ -1,6 +1,6 @@
 /**
  * The changes that can make an unschedulable pod feasible, and for which kube-scheduler does not requeue it. Only after
- * one of these may the pod wait for the periodic flush.
+ * one of these may the pod wait for the periodic flush. One that upstream calls a bug has a known defect of its name.
  */
 import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"

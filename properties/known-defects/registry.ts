@@ -27,6 +27,8 @@ export { mirrorOfRejectedPod } from "#properties/known-defects/mirror-of-rejecte
 export { missedTimeOverlooked } from "#properties/known-defects/missed-time-overlooked.ts"
 export { movedSliceProxied } from "#properties/known-defects/moved-slice-proxied.ts"
 export { noActivePodsInBackOff } from "#properties/known-defects/no-active-pods-in-backoff.ts"
+export { noWakeUpForLastMatch } from "#properties/known-defects/no-wake-up-for-last-affinity-match.ts"
+export { noWakeUpForOneTerm } from "#properties/known-defects/no-wake-up-for-one-of-several-terms.ts"
 export { nodeHealthInherited } from "#properties/known-defects/node-health-inherited.ts"
 export { oldJobKept } from "#properties/known-defects/old-job-kept.ts"
 export { oldPodRecreated } from "#properties/known-defects/old-pod-recreated.ts"

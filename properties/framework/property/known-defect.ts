@@ -46,8 +46,9 @@ export interface KnownDefect extends Exemption {
   /**
    * True if the history shows the defect's cause for this finding; the symptom alone is not enough. It is asked once
    * for a safety violation, and at every check of an open obligation, whose deadline restarts when the cause ends.
+   * Absent if the defect only delays work, and the component's rules count that delay under the defect's name.
    */
-  readonly cause: (finding: Finding, history: History) => boolean
+  readonly cause?: (finding: Finding, history: History) => boolean
 }
 
 /** False if every component that could have caused the finding is simulated, and the simulator lacks the defect. */

@@ -69,7 +69,7 @@ export class Findings {
 
   #defectOf({ defects }: Monitor, finding: Finding): KnownDefect | undefined {
     const history = this.#history
-    return defects.find((defect) => canOccur(defect, history) && defect.cause(finding, history))
+    return defects.find((defect) => canOccur(defect, history) && defect.cause?.(finding, history))
   }
 
   /** A known defect suspends the deadline while its cause is shown, and the deadline then starts again. */
