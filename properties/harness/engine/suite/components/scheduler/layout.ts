@@ -14,7 +14,7 @@ import {
   podSpecWith,
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import { caseId, type EndState, type Situation } from "#properties/harness/engine/suite/case.ts"
+import { caseId, type Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   counted,
   createNode,
@@ -24,6 +24,7 @@ import {
   own,
   reserved
 } from "#properties/harness/engine/suite/objects.ts"
+import { type Counts, firstBetween } from "#properties/harness/engine/suite/outcomes.ts"
 
 export const schedulerProcess = "scheduler/0"
 
@@ -87,19 +88,38 @@ export const requesting = (requests: Fields): Fields => ({ resources: { requests
 
 export const setUp = ({ node, others = [] }: Layout): Steps => [openNode(a, node), ...others]
 
-export const isBound = (fits: boolean, name = "pod"): ReadonlyArray<EndState> =>
-  counted("pods", Number(fits), { metadata: { name }, spec: { nodeName: a } })
+export const waiting = (layout: Layout): Steps => [...setUp(layout), after(observed_ms, newPod(layout))]
 
-export const isReported = counted("pods", 1, {
-  status: { conditions: [{ type: "PodScheduled", reason: "Unschedulable" }] }
+export const podWith = (fields: Fields, name = "pod"): Counts => counted("pods", 1, { metadata: { name }, ...fields })
+export const isOn = (nodeName: string, name = "pod"): Counts => podWith({ spec: { nodeName } }, name)
+export const isBound = (name = "pod"): Counts => isOn(a, name)
+export const isUnbound = (name = "pod"): Counts => podWith({ spec: { nodeName: null } }, name)
+
+export const rejected = {
+  spec: { nodeName: null },
+  status: { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }] }
+}
+export const isRejected = (name = "pod"): Counts => podWith(rejected, name)
+
+/** The longest back-off of a pod, and 10 s of slack. The retry of all pods after five minutes comes far later. */
+export const prompt_ms = 20_000
+
+export type Outcome = Required<Pick<Situation, "ends" | "timeline">>
+
+/** The end state is not reached before the change, and is reached by the deadline. */
+export const promptly = (ends: Counts, deadline_ms = prompt_ms): Outcome => ({
+  ends,
+  timeline: firstBetween(0, deadline_ms, ends)
 })
 
-const placed = (name: string, layout: Layout, isFitting: boolean): Situation => ({
+export const arrival = (name: string, layout: Layout, ends: Counts): Situation => ({
   name,
   given: setUp(layout),
   when: [newPod(layout)],
-  ends: isBound(isFitting)
+  ends
 })
 
-export const fits = (reason: string, layout: Layout): Situation => placed(`A pod is bound ${reason}`, layout, true)
-export const waits = (reason: string, layout: Layout): Situation => placed(`A pod waits ${reason}`, layout, false)
+export const fits = (reason: string, layout: Layout): Situation =>
+  arrival(`A pod is bound ${reason}`, layout, isBound())
+export const waits = (reason: string, layout: Layout): Situation =>
+  arrival(`A pod waits ${reason}`, layout, isRejected())

@@ -1,16 +1,29 @@
 /** The cases of the filters that read one node: each clause, on both sides. */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
-import { container, type Fields, remove, type Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { Situation } from "#properties/harness/engine/suite/case.ts"
+import {
+  after,
+  container,
+  create,
+  createPod,
+  type Fields,
+  named,
+  podSpecWith,
+  remove,
+  type Steps
+} from "#properties/harness/engine/generators/sessions/steps.ts"
+import { caseId, type Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   a,
   boundPod,
   fits,
+  hostname,
   inOtherNamespace,
+  isBound,
   type Layout,
   preferred,
   requesting,
   required,
+  setUp,
   waits
 } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
 import { own, patchStatus } from "#properties/harness/engine/suite/objects.ts"
@@ -56,7 +69,16 @@ export const taints: ReadonlyArray<Situation> = [
   fits("to a cordoned node if it tolerates the taint of such nodes", {
     node: cordoned,
     spec: { tolerations: [{ key: "node.kubernetes.io/unschedulable", operator: "Exists", effect: "NoSchedule" }] }
-  })
+  }),
+  fits(
+    "if its toleration states the operator Equal",
+    tainted(noSchedule, taintOf("NoSchedule", { operator: "Equal" }))
+  ),
+  waits("if it tolerates only the effect PreferNoSchedule", tainted(noSchedule, taintOf("PreferNoSchedule"))),
+  waits(
+    "if it tolerates one of two taints with the same key",
+    tainted([...noSchedule, taintOf("NoExecute")], ...noSchedule)
+  )
 ]
 
 const withLabels = { labels: { disk: "ssd", cores: "8" } }
@@ -76,7 +98,7 @@ export const parseExpression = (text: string): Fields => {
 }
 const termOf = (...matchExpressions: ReadonlyArray<Fields>): Fields => ({ matchExpressions })
 const affine = (...terms: ReadonlyArray<Fields>): Layout => ({ node: withLabels, spec: nodeAffinityOf(...terms) })
-const byName = (operator: string, name: string): Fields => ({
+export const byName = (operator: string, name: string): Fields => ({
   matchFields: [expression("metadata.name", operator, name)]
 })
 const ssd = expression("disk", "In", "ssd")
@@ -125,6 +147,33 @@ export const nodeAffinity: ReadonlyArray<Situation> = [
   }),
   fits("although its preferred node affinity does not match", {
     spec: { affinity: { nodeAffinity: { [preferred]: [{ weight: 100, preference: termOf(hdd) }] } } }
+  }),
+  fits(
+    "if one term names a node that does not exist, and one names the node",
+    affine(byName("In", own("b")), byName("In", a))
+  ),
+  fits("if matchFields excludes another node", affine(byName("NotIn", own("b")))),
+  waits(
+    "if one term requires two different names",
+    affine({ matchFields: [a, own("b")].map((name) => expression("metadata.name", "In", name)) })
+  ),
+  waits("if matchFields names a node with a taint", {
+    ...affine(byName("In", a)),
+    node: { spec: { taints: noSchedule } }
+  }),
+  fits("if one term is empty, and one matches", affine({}, termOf(ssd))),
+  waits("if its only term compares a label with a word", affine(termOf(parseExpression("cores Gt few")))),
+  fits(
+    "if one term compares a label with a word, and one matches",
+    affine(termOf(parseExpression("cores Gt few")), termOf(ssd))
+  ),
+  fits("if a number in its node affinity has a leading zero", affine(termOf(parseExpression("cores Lt 010")))),
+  fits("if it selects a hostname label that differs from the node's name", {
+    node: { labels: { [hostname]: own("host") } },
+    spec: nodeAffinityOf(termOf(expression(hostname, "In", own("host"))))
+  }),
+  fits("if each kind of its affinity is empty", {
+    spec: { affinity: { nodeAffinity: {}, podAffinity: {}, podAntiAffinity: {} } }
   })
 ]
 
@@ -138,7 +187,17 @@ const withInit = (main: string, ...initContainers: ReadonlyArray<Fields>): Layou
   spec: { initContainers }
 })
 const ended = (phase: string): SessionStep => patchStatus("pods", "neighbour", { phase })
-const oneGpu = { allocatable: { "example.com/gpu": "1" } }
+export const oneGpu = { allocatable: { "example.com/gpu": "1" } }
+const ownDevice = { [`example.com/${caseId}`]: "1" }
+const sandbox = create(
+  "runtimeclasses",
+  named(own("sandbox"), { handler: "sandbox", overhead: { podFixed: { cpu: "1" } } })
+)
+const inSandbox = { runtimeClassName: own("sandbox") }
+const hugePages = (size: string): Layout => ({
+  node: { allocatable: { "hugepages-2Mi": "1Gi" } },
+  main: { resources: { limits: { memory: "1Gi", [`hugepages-${size}`]: "1Gi" } } }
+})
 
 /** The node has 4 CPUs, 4Gi of memory and 10Gi of ephemeral storage. */
 export const resources: ReadonlyArray<Situation> = [
@@ -212,7 +271,54 @@ export const resources: ReadonlyArray<Situation> = [
   waits("if the node has as many pods as it allows", {
     node: { allocatable: { pods: "1" } },
     others: [boundPod("first")]
-  })
+  }),
+  fits("if its request and its overhead fill the node", { others: [sandbox], spec: inSandbox, main: cpu("3") }),
+  waits("if its request and its overhead exceed the node", { others: [sandbox], spec: inSandbox, main: cpu("3001m") }),
+  waits("if it has only an overhead, and the node is full", { others: besides("4", sandbox), spec: inSandbox }),
+  waits("if its init container and its overhead exceed the node", {
+    others: [sandbox],
+    spec: { ...inSandbox, initContainers: [other("init", cpu("4"))] }
+  }),
+  waits("if another pod's overhead leaves too little", {
+    others: [sandbox, after(1_000, boundPod("neighbour", { spec: inSandbox }))],
+    main: cpu("4")
+  }),
+  waits("if another pod's sidecar leaves too little", {
+    others: [boundPod("neighbour", withInit("2", sidecar("2")))],
+    main: cpu("1")
+  }),
+  fits("if its sidecar and its container together fill the node", withInit("2", sidecar("2"))),
+  ...["memory", "ephemeral-storage"].flatMap((name) => {
+    const others = [boundPod("neighbour", { main: requesting({ [name]: "11Gi" }) })]
+    return [
+      waits(`if another pod has all the node's ${name}`, { others, main: requesting({ [name]: "1" }) }),
+      fits(`if it requests 0 of the node's overcommitted ${name}`, {
+        others,
+        main: requesting({ cpu: "1", [name]: "0" })
+      })
+    ]
+  }),
+  fits("if it requests 0 of an overcommitted extended resource", {
+    others: [boundPod("neighbour", { main: gpus("1") })],
+    main: gpus("0")
+  }),
+  waits("if only its init container needs an extended resource", withInit("1", other("init", gpus("1")))),
+  fits("to a full node if it requests nothing", { others: besides("4") }),
+  fits("if it needs the whole node, and another pod requests nothing", {
+    others: [boundPod("neighbour")],
+    main: requesting({ cpu: "4", memory: "4Gi" })
+  }),
+  fits("if the node has its huge pages", hugePages("2Mi")),
+  waits("if the node has huge pages of another size", hugePages("1Gi")),
+  waits("if it requests less than a millicore of a full node", { others: besides("4"), main: cpu("0.0001") }),
+  waits("if it requests 5e9 bytes of a node's 4Gi", { main: requesting({ memory: "5e9" }) }),
+  waits("if it requests an exbibyte", { main: requesting({ memory: "1Ei" }) }),
+  {
+    name: "A pod without a nodeSelector is bound to the only node with its extended resource",
+    given: setUp({ node: { allocatable: ownDevice } }),
+    when: [createPod("pod", podSpecWith({}, container({ resources: { limits: ownDevice } })))],
+    ends: isBound()
+  }
 ]
 
 export const onPort = (rest: Fields = {}): Fields => ({ ports: [{ containerPort: 80, hostPort: 65_535, ...rest }] })
@@ -238,5 +344,28 @@ export const hostPorts: ReadonlyArray<Situation> = [
   waits("if another pod has the host port of its second container", {
     others: [boundPod("neighbour", { main: onPort() })],
     spec: { containers: [container(), other("second", onPort())] }
+  }),
+  ...["UDP", "SCTP"].map((protocol) =>
+    waits(`if another pod has its ${protocol} host port`, ports({ protocol }, { protocol }))
+  ),
+  waits("if another pod has the host port of its sidecar", {
+    others: [boundPod("neighbour", { main: onPort() })],
+    spec: { initContainers: [{ ...sidecar("1"), ...onPort() }] }
+  }),
+  fits("if only another pod's init container has its host port", {
+    others: [boundPod("neighbour", withInit("1", other("init", onPort())))],
+    main: onPort()
+  }),
+  waits("if a pod in the host's network has its port as a container port", {
+    others: [boundPod("neighbour", { spec: { hostNetwork: true }, main: { ports: [{ containerPort: 65_535 }] } })],
+    main: onPort()
+  }),
+  waits("if one pod has its host port, and one with another protocol is gone", {
+    others: [
+      boundPod("tcp", { main: onPort() }),
+      boundPod("udp", { main: onPort({ protocol: "UDP" }) }),
+      remove("pods", "udp")
+    ],
+    main: onPort()
   })
 ]

@@ -7,7 +7,7 @@ import {
   remove,
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { Situation } from "#properties/harness/engine/suite/case.ts"
+import { caseId, type Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   a,
   boundPod,
@@ -22,7 +22,15 @@ import {
   waits
 } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
 import { expression, parseExpression } from "#properties/harness/engine/suite/components/scheduler/node-filters.ts"
-import { elsewhere, manual, own, patchStatus, range } from "#properties/harness/engine/suite/objects.ts"
+import {
+  elsewhere,
+  manual,
+  own,
+  patchStatus,
+  range,
+  renamed,
+  toleratesReserved
+} from "#properties/harness/engine/suite/objects.ts"
 
 export const db = { labels: labelled("db") }
 export const b = own("b")
@@ -135,6 +143,46 @@ const terms: ReadonlyArray<Layout & { readonly says: string; readonly term: Fiel
     ...versioned("web", "2"),
     others: [boundPod("db", versioned("db", "1"))],
     finds: false
+  },
+  {
+    says: "by matchLabelKeys a label that it lacks itself",
+    term: podTerm("db", { matchLabelKeys: ["version"] }),
+    others: [boundPod("db", versioned("db", "1"))],
+    finds: true
+  },
+  {
+    says: "by mismatchLabelKeys the other version of the pod on the node",
+    term: podTerm("db", { mismatchLabelKeys: ["version"] }),
+    ...versioned("web", "2"),
+    others: [boundPod("db", versioned("db", "1"))],
+    finds: true
+  },
+  {
+    says: "by mismatchLabelKeys other versions, which no pod has",
+    term: podTerm("db", { mismatchLabelKeys: ["version"] }),
+    ...versioned("web", "1"),
+    others: [boundPod("db", versioned("db", "1"))],
+    finds: false
+  },
+  {
+    says: "a pod in its rack, whose name is empty",
+    term: podTerm("db"),
+    node: { labels: { [rack]: "" } },
+    others: dbIn(""),
+    finds: true
+  },
+  {
+    says: "a pod without a rack, and the name of its own rack is empty",
+    term: podTerm("db"),
+    node: { labels: { [rack]: "" } },
+    others: dbIn(undefined),
+    finds: false
+  },
+  {
+    says: "a pod whose node was deleted",
+    term: podTerm("db"),
+    others: [...dbIn("r1"), remove("nodes", b)],
+    finds: false
   }
 ]
 
@@ -181,7 +229,28 @@ export const podAffinity: ReadonlyArray<Situation> = [
     others: [boundPod("db", { ...db, spec: near(podTerm("cache")) })]
   }),
   fits("although its preferred affinity finds no pod", { spec: preferring("podAffinity") }),
-  fits("although its preferred anti-affinity finds a pod", { others: dbIn("r1"), spec: preferring("podAntiAffinity") })
+  fits("although its preferred anti-affinity finds a pod", { others: dbIn("r1"), spec: preferring("podAntiAffinity") }),
+  waits("if each of its two affinity terms finds another pod", {
+    others: [boundPod("db", db), boundPod("cache", { labels: labelled("cache") })],
+    spec: near(podTerm("db"), podTerm("cache"))
+  }),
+  waits("if its affinity finds a pod in the rack, but also needs it on the host", {
+    others: dbIn("r1"),
+    spec: near(podTerm("db"), podTerm("db", { topologyKey: hostname }))
+  }),
+  waits("if its anti-affinity names a pod on another node with the same hostname label", {
+    others: [closedNode("b", "r2", { [hostname]: a }), boundPod("db", db, b)],
+    spec: apartFrom(podTerm("db", { topologyKey: hostname }))
+  }),
+  waits("if a pod of another namespace avoids the pods of its namespace", {
+    others: inOtherNamespace(avoiding(podTerm("web", { namespaces: [caseId] })))
+  }),
+  waits("if only the second anti-affinity term of a pod on the node selects it", {
+    others: [boundPod("db", { ...db, spec: apartFrom(podTerm("cache"), podTerm("web")) })]
+  }),
+  waits("if one of two pods that avoid it is gone", {
+    others: [avoiding(podTerm("web")), renamed("second", avoiding(podTerm("web"))), remove("pods", "db")]
+  })
 ]
 
 export const constraint = (rest: Fields = {}): Fields =>
@@ -239,5 +308,43 @@ export const topologySpread: ReadonlyArray<Situation> = [
   waits("if only its second spread constraint would be violated", {
     others: [closedNode("b", "r1"), ...podsOn(a, 1)],
     spec: spreading(constraint(), constraint({ topologyKey: hostname }))
+  }),
+  fits("if nodeAffinityPolicy Honor leaves out the empty rack", onlyOnA({ nodeAffinityPolicy: "Honor" })),
+  waits("if nodeTaintsPolicy Ignore counts the empty rack", racks(1, 0, { nodeTaintsPolicy: "Ignore" })),
+  waits("if nodeTaintsPolicy Honor counts an empty rack whose taint it tolerates", {
+    ...racks(1, 0),
+    spec: {
+      ...spreading(constraint({ nodeTaintsPolicy: "Honor", nodeAffinityPolicy: "Ignore" })),
+      nodeSelector: { [hostname]: a },
+      tolerations: [toleratesReserved]
+    }
+  }),
+  fits("if its nodeSelector leaves out the node of its rack that would cause a skew", {
+    node: { labels: { disk: "ssd" } },
+    others: [closedNode("b", "r2", { disk: "ssd" }), closedNode("c", "r1"), ...podsOn(c, 1)],
+    spec: { ...spreading(constraint()), nodeSelector: { disk: "ssd" } }
+  }),
+  waits(
+    "if nodeTaintsPolicy Honor leaves fewer racks than minDomains",
+    racks(1, 1, { nodeTaintsPolicy: "Honor", minDomains: 2 })
+  ),
+  fits("if its spread constraint has an empty selector, which counts no pod", racks(2, 0, { labelSelector: {} })),
+  fits("if its spread constraint has no selector", racks(2, 0, { labelSelector: undefined })),
+  waits(
+    "if it lacks the label in the matchLabelKeys of its spread constraint",
+    racks(1, 0, { matchLabelKeys: ["version"] })
+  ),
+  waits("if only the third rack has fewer pods", withOthers(closedNode("c", "r3"), ...podsOn(a, 1), ...podsOn(b, 2))),
+  waits("if the rack with fewer pods has an empty name", {
+    others: [closedNode("b", ""), ...podsOn(a, 1)],
+    spec: spreading(constraint())
+  }),
+  fits("if the empty rack's node lacks the key of its second spread constraint", {
+    others: [closedNode("b", "r2", { [hostname]: undefined }), ...podsOn(a, 1)],
+    spec: spreading(constraint(), constraint({ topologyKey: hostname }))
+  }),
+  fits("if only the optional one of two spread constraints with one key is violated", {
+    ...racks(1, 0),
+    spec: spreading(constraint({ whenUnsatisfiable: "ScheduleAnyway" }), constraint({ maxSkew: 2 }))
   })
 ]

@@ -1,197 +1,135 @@
 /** The cases of the scheduler's filters for volumes. */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { driver } from "#model/objects/volume-constants.ts"
+import { driver, selectedNode } from "#model/objects/volume-constants.ts"
 import {
   after,
   create,
   type Fields,
+  held,
   named,
+  patch,
   remove,
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { Situation } from "#properties/harness/engine/suite/case.ts"
+import { caseId, type Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   a,
+  arrival,
   boundPod,
+  closedNode,
   fits,
   hostname,
+  inOtherNamespace,
   isBound,
   type Layout,
   newPod,
-  schedulerProcess,
+  openNode,
+  rejected,
   setUp,
   waits
 } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
 import { expression } from "#properties/harness/engine/suite/components/scheduler/node-filters.ts"
 import { b } from "#properties/harness/engine/suite/components/scheduler/pod-filters.ts"
-import { type Obstacle, wokenBy } from "#properties/harness/engine/suite/components/scheduler/wake-ups.ts"
-import { claimSpec, own, relabel, removeByForce } from "#properties/harness/engine/suite/objects.ts"
-import { expiredWatch, relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
-import { added, patched, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
+import {
+  preempts,
+  ranked,
+  refrains,
+  victim,
+  withPriorityClasses
+} from "#properties/harness/engine/suite/components/scheduler/preemption.ts"
+import { claimSpec, counted, own } from "#properties/harness/engine/suite/objects.ts"
+import type { Counts } from "#properties/harness/engine/suite/outcomes.ts"
 
-const claims = "persistentvolumeclaims"
-const local = own("local")
+export const claims = "persistentvolumeclaims"
+export const local = own("local")
 
-const volume = (name: string, rest: Fields = {}, labels: Fields = {}): SessionStep => {
+export const volume = (name: string, rest: Fields = {}, labels: Fields = {}): SessionStep => {
   const spec = { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], storageClassName: local, ...rest }
   const csi = { driver, volumeHandle: own(name) }
   return create("persistentvolumes", named(own(name), { spec: { ...spec, csi } }, { labels }))
 }
-const claim = (name: string, rest: Fields = {}): SessionStep =>
+export const claim = (name: string, rest: Fields = {}): SessionStep =>
   create(claims, named(name, { spec: { ...claimSpec, storageClassName: local, ...rest } }))
-const onNode = (node: string): Fields => ({
+export const onNode = (node: string): Fields => ({
   nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [expression(hostname, "In", node)] }] } }
 })
-const using = (...names: ReadonlyArray<string>): Fields => ({
+export const using = (...names: ReadonlyArray<string>): Fields => ({
   volumes: names.map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } }))
 })
-const withData = (...others: Steps): Layout => ({ others, spec: using("data") })
-const bound = (name: string, rest: Fields = {}, labels: Fields = {}): Steps => {
+export const withData = (...others: Steps): Layout => ({ others, spec: using("data") })
+export const bound = (name: string, rest: Fields = {}, labels: Fields = {}): Steps => {
   const { accessModes = claimSpec.accessModes } = rest
   return [volume(name, rest, labels), claim(name, { volumeName: own(name), accessModes })]
 }
-const delayed = create(
+export const delayed = create(
   "storageclasses",
   named(local, { provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" })
 )
-const provisioning = create(
+export const provisioning = create(
   "storageclasses",
   named(local, { provisioner: driver, volumeBindingMode: "WaitForFirstConsumer" })
 )
-const exclusive = [...bound("data", { accessModes: ["ReadWriteOncePod"] }), boundPod("first", { spec: using("data") })]
+export const exclusive = [
+  ...bound("data", { accessModes: ["ReadWriteOncePod"] }),
+  boundPod("first", { spec: using("data") })
+]
 
-const csiNode = (count: number): SessionStep =>
+export const csiNode = (count: number): SessionStep =>
   create("csinodes", named(a, { spec: { drivers: [{ name: driver, nodeID: a, allocatable: { count } }] } }))
-const limited = (count: number): Steps => [
+export const limited = (count: number): Steps => [
   csiNode(count),
   ...bound("data"),
   ...bound("theirs"),
   boundPod("first", { spec: using("theirs") })
 ]
 
-const obstaclesOfVolumes: ReadonlyArray<Obstacle> = [
-  { says: "its PVC", ...withData(volume("data")), remedies: { "the PVC is created": [bound("data")[1]!] } },
-  {
-    says: "a local volume",
-    ...withData(delayed, claim("data")),
-    remedies: {
-      "the volume is created": [volume("data", onNode(a))],
-      "the StorageClass is replaced by a namesake with a provisioner": [remove("storageclasses", local), provisioning]
-    }
-  },
-  {
-    says: "the node that its volume needs",
-    ...withData(...bound("data", {}, { [zoneLabel]: "zone-far" })),
-    remedies: {
-      "the node moves to the volume's zone": [relabel("nodes", a, { [zoneLabel]: "zone-far" })],
-      "the volume moves to the node's zone": [relabel("persistentvolumes", own("data"), { [zoneLabel]: "zone-c" })]
-    }
-  },
-  {
-    says: "the volume that its PVC names",
-    ...withData(claim("data", { volumeName: own("data") })),
-    remedies: { "the volume is created": [volume("data")] }
-  },
-  {
-    says: "a local volume on its node",
-    ...withData(delayed, volume("data", onNode(b)), claim("data")),
-    remedies: {
-      "the volume is replaced by a namesake there": [
-        ...removeByForce("persistentvolumes", own("data")),
-        volume("data", onNode(a))
-      ]
-    }
-  },
-  {
-    says: "a PVC that fits its local volume",
-    ...withData(delayed, volume("data", onNode(a)), claim("data", { resources: { requests: { storage: "2Gi" } } })),
-    remedies: { "the PVC is replaced by a smaller namesake": [...removeByForce(claims, "data"), claim("data")] }
-  },
-  { says: "its StorageClass", ...withData(claim("data")), remedies: { "the StorageClass is created": [provisioning] } },
-  {
-    says: "a PVC for a local volume",
-    ...withData(delayed, volume("data", onNode(a))),
-    remedies: { "the PVC is created": [claim("data")] }
-  },
-  {
-    says: "a ReadWriteOncePod volume",
-    ...withData(...exclusive),
-    remedies: { "the other pod is deleted": [remove("pods", "first")] }
-  },
-  {
-    says: "a node with room for its volume",
-    ...withData(...limited(1)),
-    remedies: {
-      "the other pod is deleted": [remove("pods", "first")],
-      "the CSINode is replaced by a namesake with a higher limit": [remove("csinodes", a), csiNode(2)]
-    }
-  }
-]
+export const inZone = (zone: string): Fields => ({
+  allowedTopologies: [{ matchLabelExpressions: [{ key: zoneLabel, values: [zone] }] }]
+})
+export const provisioningIn = (zone: string): Steps => [provisioning, patch("storageclasses", local, inZone(zone))]
+export const isSelected = counted(claims, 1, { metadata: { annotations: { [selectedNode]: a } } })
 
-const wakeUps = obstaclesOfVolumes.flatMap(wokenBy)
+const immediate = create(
+  "storageclasses",
+  named(local, { provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "Immediate" })
+)
+const betaZone = "failure-domain.beta.kubernetes.io/zone"
+const sized = (name: string, storage: string): SessionStep => volume(name, { ...onNode(a), capacity: { storage } })
+const hasVolume = (name: string, volumeName: string): Counts =>
+  counted(claims, 1, { metadata: { name }, spec: { volumeName: own(volumeName) } })
 
-/** The pod comes when the scheduler's view must have the deletion. */
-const afterDeletion = (deletion: Steps, situation: Situation): Situation => ({
-  ...situation,
-  when: [...deletion, after(relisted_ms, newPod(withData()))]
+/** No controller creates the PVC of this volume, so a case does. */
+export const withEphemeral = { volumes: [{ name: "data", ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }] }
+
+/** What a PVC asks of a local volume, by what completes "... the only local volume lacks". */
+const demands: Readonly<Record<string, Fields>> = {
+  "its access mode": { accessModes: ["ReadWriteMany"] },
+  "its volume mode": { volumeMode: "Block" },
+  "the label that its PVC selects": { selector: { matchLabels: { disk: "ssd" } } }
+}
+
+/** Two pods arrive together, and the storage suffices for one. */
+const competing = (says: string, others: Steps, secondClaim: string): Situation => ({
+  name: `Two pods arrive together, and need ${says}`,
+  given: setUp({ others }),
+  when: [newPod(withData()), newPod({ spec: using(secondClaim) }, "second")],
+  ends: [...counted("pods", 1, { spec: { nodeName: a } }), ...counted("pods", 1, rejected)]
 })
 
-const deletions: ReadonlyArray<Situation> = [
-  afterDeletion([remove(claims, "data")], waits("if its PVC was deleted", withData(...bound("data")))),
-  afterDeletion(
-    removeByForce("persistentvolumes", own("data")),
-    waits("if its volume was removed by force", withData(...bound("data")))
-  ),
-  afterDeletion(
-    [remove("persistentvolumes", own("data"))],
-    waits("if the only local volume was deleted", withData(delayed, volume("data", onNode(a)), claim("data")))
-  ),
-  afterDeletion(
-    [remove("storageclasses", local)],
-    waits("if its StorageClass was deleted", withData(provisioning, claim("data")))
-  ),
-  afterDeletion(
-    [remove("csinodes", a)],
-    fits("if the CSINode that limited the node's volumes was deleted", withData(...limited(1)))
+const urgentWithData = (...others: Steps): Layout => ({ ...ranked(10, "2", using("data")), others })
+
+const preemptions: ReadonlyArray<Situation> = [
+  preempts("the user of its ReadWriteOncePod volume", ["first"], urgentWithData(...exclusive, boundPod("bystander"))),
+  preempts("the user of the node's last volume", ["first"], urgentWithData(...limited(1), boundPod("bystander"))),
+  refrains("without preempting, if its PVC does not exist", urgentWithData(victim("low", 0, "4"))),
+  refrains(
+    "without preempting, if its volume is on another node",
+    urgentWithData(...bound("data", onNode(b)), victim("low", 0, "4"))
   )
 ]
 
-const beforePod = (says: string, creation: SessionStep, others: Steps): WatchedObject => ({
-  says,
-  creation,
-  given: setUp({ others }),
-  afterwards: [newPod(withData())]
-})
-const limit = beforePod("The CSINode of a full node", csiNode(1), limited(1).slice(1))
-const farZone = { matchLabelExpressions: [{ key: zoneLabel, values: ["zone-far"] }] }
-
-const changes: ReadonlyArray<Situation> = [
-  { ...added(limit), ends: isBound(false) },
-  { ...patched(limit, "loses its driver", { spec: { drivers: [] } }), ends: isBound(true) },
-  {
-    ...patched(beforePod("A StorageClass", provisioning, [claim("data")]), "is limited to another zone", {
-      allowedTopologies: [farZone]
-    }),
-    ends: isBound(false)
-  }
-]
-
-/**
- * A new list shows an object and the binder's writes to it as one event. All four watches expire, so that the cases can
- * share a cluster.
- */
-const withExpiredWatches = (situation: Situation): Situation => ({
-  ...situation,
-  name: `${situation.name}, and the watches of storage expire`,
-  faults: [
-    ...[claims, "storageclasses", "csinodes"].map((resource) => expiredWatch(schedulerProcess, resource)),
-    // A volume comes last, or the update of its PVC would wake the pod.
-    expiredWatch(schedulerProcess, "persistentvolumes", 10_000)
-  ]
-})
-
-export const volumes: ReadonlyArray<Situation> = [
+export const volumeFilters: ReadonlyArray<Situation> = [
   fits("if its PVC is bound", withData(...bound("data"))),
   waits("if its PVC does not exist", withData()),
   waits("if its PVC is not bound, and binds immediately", withData(claim("data"))),
@@ -217,8 +155,110 @@ export const volumes: ReadonlyArray<Situation> = [
     others: limited(1),
     spec: using("theirs")
   }),
-  ...wakeUps,
-  ...deletions,
-  ...changes,
-  ...[...wakeUps, ...deletions].map(withExpiredWatches)
+  waits("if its PVC is not bound, and its StorageClass has the mode Immediate", withData(immediate, claim("data"))),
+  waits(
+    "if its PVC is terminating",
+    withData(...bound("data"), patch(claims, "data", { metadata: held }), after(1_000, remove(claims, "data")))
+  ),
+  waits("if the PVC of its ephemeral volume has no owner", { others: bound("pod-data"), spec: withEphemeral }),
+  ...["ReadWriteOnce", "ReadOnlyMany", "ReadWriteMany"].map((mode) =>
+    fits(
+      `if another pod uses its ${mode} volume`,
+      withData(...bound("data", { accessModes: [mode] }), boundPod("first", { spec: using("data") }))
+    )
+  ),
+  waits(
+    "if a pod on another node uses its ReadWriteOncePod volume",
+    withData(
+      ...bound("data", { accessModes: ["ReadWriteOncePod"] }),
+      closedNode("b", "r2"),
+      boundPod("first", { spec: using("data") }, b)
+    )
+  ),
+  fits(
+    "if a pod of another namespace uses a namesake of its ReadWriteOncePod PVC",
+    withData(
+      ...bound("data", { accessModes: ["ReadWriteOncePod"] }),
+      ...inOtherNamespace(boundPod("first", { spec: using("data") }))
+    )
+  ),
+  fits("if its volume needs a hostname label that differs from the node's name", {
+    ...withData(...bound("data", onNode(own("host")))),
+    node: { labels: { [hostname]: own("host") } }
+  }),
+  waits("if its two volumes are on different nodes", {
+    others: [openNode(b), ...bound("data", onNode(a)), ...bound("logs", onNode(b))],
+    spec: using("data", "logs")
+  }),
+  fits("if its volume has a zone, and the node has none", {
+    ...withData(...bound("data", {}, { [zoneLabel]: "zone-far" })),
+    node: { labels: { [zoneLabel]: undefined } }
+  }),
+  waits(
+    "if its volume has a region, and the node has only a zone",
+    withData(...bound("data", {}, { "topology.kubernetes.io/region": "north" }))
+  ),
+  fits("if its volume's beta label names the node's zone", withData(...bound("data", {}, { [betaZone]: "zone-c" }))),
+  waits("if its volume's beta label names another zone", withData(...bound("data", {}, { [betaZone]: "zone-far" }))),
+  fits(
+    "if its volume's list of zones is malformed",
+    withData(...bound("data", {}, { [zoneLabel]: "zone-x____zone-y" }))
+  ),
+  ...Object.entries(demands).map(([says, demand]) =>
+    waits(`if the only local volume lacks ${says}`, withData(delayed, volume("data", onNode(a)), claim("data", demand)))
+  ),
+  waits(
+    "if the only local volume is reserved for another PVC",
+    withData(delayed, volume("data", { ...onNode(a), claimRef: { namespace: caseId, name: "other" } }), claim("data"))
+  ),
+  arrival(
+    "Each of a pod's two PVCs gets the smallest local volume that suffices",
+    {
+      others: [
+        delayed,
+        sized("large", "3Gi"),
+        sized("medium", "2Gi"),
+        sized("small", "1Gi"),
+        claim("data", { resources: { requests: { storage: "2Gi" } } }),
+        claim("logs")
+      ],
+      spec: using("data", "logs")
+    },
+    [...isBound(), ...hasVolume("data", "medium"), ...hasVolume("logs", "small")]
+  ),
+  arrival(
+    "A volume is provisioned for the node in a zone that its StorageClass allows",
+    withData(openNode(b, { labels: { [zoneLabel]: "zone-far" } }), ...provisioningIn("zone-c"), claim("data")),
+    [...isBound(), ...isSelected]
+  ),
+  arrival(
+    "One PVC of a pod gets an existing volume, and the other a new one",
+    { others: [provisioning, volume("data", onNode(a)), claim("data"), claim("logs")], spec: using("data", "logs") },
+    [...isBound(), ...isSelected]
+  ),
+  waits("if its two volumes together exceed the node's limit", {
+    others: [csiNode(1), ...bound("data"), ...bound("logs")],
+    spec: using("data", "logs")
+  }),
+  waits("if the node allows no volumes", withData(csiNode(0), ...bound("data"))),
+  waits("if the node has no room for a volume that is yet to be provisioned", {
+    others: [...limited(1), provisioning, claim("logs", { resources: { requests: { storage: "2Gi" } } })],
+    spec: using("logs")
+  }),
+  fits(
+    "if two other pods share a volume, which counts once",
+    withData(...limited(2), boundPod("second", { spec: using("theirs") }))
+  ),
+  fits("if it names one PVC twice, which counts once", {
+    others: limited(2),
+    spec: { volumes: ["first", "second"].map((name) => ({ name, persistentVolumeClaim: { claimName: "data" } })) }
+  }),
+  fits("to a node without room for volumes if it has only an emptyDir", {
+    others: limited(1),
+    spec: { volumes: [{ name: "data", emptyDir: {} }] }
+  }),
+  competing("the only local volume", [delayed, volume("data", onNode(a)), claim("data"), claim("logs")], "logs"),
+  competing("one ReadWriteOncePod volume", bound("data", { accessModes: ["ReadWriteOncePod"] }), "data"),
+  competing("the node's last place for a volume", [csiNode(1), ...bound("data"), ...bound("logs")], "logs"),
+  ...preemptions.map(withPriorityClasses)
 ]

@@ -4,6 +4,7 @@
  */
 import {
   after,
+  container,
   type Fields,
   jsonPatch,
   labelled,
@@ -16,19 +17,25 @@ import {
   a,
   boundPod,
   closedNode,
+  inOtherNamespace,
   isBound,
+  isOn,
   type Layout,
   newPod,
-  observed_ms,
   openNode,
+  prompt_ms,
+  promptly,
   rack,
-  setUp
+  requesting,
+  waiting
 } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
 import {
+  byName,
   cpu,
   expression,
   gpus,
   nodeAffinityOf,
+  oneGpu,
   onPort
 } from "#properties/harness/engine/suite/components/scheduler/node-filters.ts"
 import {
@@ -40,13 +47,20 @@ import {
   podTerm,
   spreading
 } from "#properties/harness/engine/suite/components/scheduler/pod-filters.ts"
-import { change, own, patchStatus, relabel } from "#properties/harness/engine/suite/objects.ts"
+import { change, elsewhere, inNamespace, own, patchStatus, relabel } from "#properties/harness/engine/suite/objects.ts"
+import { never, sometime, unlessDefect } from "#properties/harness/engine/suite/outcomes.ts"
 
 export interface Obstacle extends Layout {
   /** Completes "A pod that waits for ...". */
   readonly says: string
   /** By what completes "... is bound when ...". The first is the one of the cases with two obstacles. */
   readonly remedies: Readonly<Record<string, Steps>>
+  /** Further remedies, for which kube-scheduler does not requeue the pod. Their cases have no deadline. */
+  readonly unnoticed?: Readonly<Record<string, Steps>>
+  /** True if a new node is such a remedy. */
+  readonly missesNewNode?: boolean
+  /** Kubernetes misses the deadline of each remedy because of this defect. */
+  readonly knownDefect?: string
 }
 
 const labelNode = (node: string, labels: Fields): Steps => [relabel("nodes", node, labels)]
@@ -84,6 +98,9 @@ export const obstacles: ReadonlyArray<Obstacle> = [
       "the taint's effect becomes PreferNoSchedule": [
         change("nodes", a, { taints: [{ ...closed, effect: "PreferNoSchedule" }] })
       ],
+      "one write removes the taint and adds a label": [
+        patch("nodes", a, { metadata: { labels: { disk: "ssd" } }, spec: { taints: null } })
+      ],
       "it gets a toleration": tolerate(closed.key)
     }
   },
@@ -98,7 +115,17 @@ export const obstacles: ReadonlyArray<Obstacle> = [
   {
     says: "a node's label",
     spec: { nodeSelector: { disk: "ssd" } },
-    remedies: { "the node gets the label": labelNode(a, { disk: "ssd" }) }
+    remedies: {
+      "the node gets the label": labelNode(a, { disk: "ssd" }),
+      "one write adds the label and changes the node's allocatable": [
+        patch(
+          "nodes",
+          a,
+          { metadata: { labels: { disk: "ssd" } }, status: { allocatable: { cpu: "3" } } },
+          { subresource: "status" }
+        )
+      ]
+    }
   },
   {
     says: "a node that its affinity allows",
@@ -155,18 +182,19 @@ export const obstacles: ReadonlyArray<Obstacle> = [
       "the other pod's label changes": labelPod("db", "other"),
       "the node moves to another rack": labelNode(a, { [rack]: "r3" }),
       "the node loses its rack": labelNode(a, { [rack]: null }),
-      "the other pod's node moves to another rack": labelNode(b, { [rack]: "r3" }),
-      "the other pod's node is deleted": [remove("nodes", b)]
-    }
+      "the other pod's node moves to another rack": labelNode(b, { [rack]: "r3" })
+    },
+    unnoticed: { "the other pod's node is deleted": [remove("nodes", b)] }
   },
   {
     says: "a rack without a pod that avoids it",
     others: [boundPod("loner", { labels: {}, spec: apartFrom(podTerm("web")) })],
     remedies: {
       "the other pod is deleted": deleted("loner"),
-      "its own label changes": labelPod("pod", "other"),
-      "the node loses its rack": labelNode(a, { [rack]: null })
-    }
+      "its own label changes": labelPod("pod", "other")
+    },
+    unnoticed: { "the node loses its rack": labelNode(a, { [rack]: null }) },
+    missesNewNode: true
   },
   {
     says: "a smaller skew",
@@ -197,7 +225,10 @@ const singleObstacles: ReadonlyArray<Obstacle> = [
     says: "a node with room for one more pod",
     node: { allocatable: { pods: "1" } },
     others: [boundPod("only")],
-    remedies: { "the other pod is deleted": deleted("only") }
+    remedies: {
+      "the other pod is deleted": deleted("only"),
+      "the node allows more": [patchStatus("nodes", a, { allocatable: { pods: "2" } })]
+    }
   },
   {
     says: "the end of its scheduling gates",
@@ -220,33 +251,106 @@ const singleObstacles: ReadonlyArray<Obstacle> = [
     says: "a node outside the rack of the first pod that its affinity selects",
     others: [closedNode("b", "r2"), boundPod("first", {}, b)],
     spec: near(podTerm("web")),
-    remedies: { "that pod is deleted": deleted("first"), "that pod's label changes": labelPod("first", "other") }
+    remedies: { "that pod is deleted": deleted("first"), "that pod's label changes": labelPod("first", "other") },
+    knownDefect: "no-wake-up-for-last-affinity-match"
+  },
+  {
+    says: "a rack without a pod that one of its two anti-affinity terms selects",
+    others: [boundPod("db", db)],
+    spec: apartFrom(podTerm("db"), podTerm("cache")),
+    remedies: { "the other pod is deleted": deleted("db"), "the other pod's label changes": labelPod("db", "other") },
+    knownDefect: "no-wake-up-for-one-of-several-terms"
+  },
+  {
+    says: "a rack without a pod that avoids it by one of two terms",
+    others: [boundPod("loner", { labels: {}, spec: apartFrom(podTerm("web"), podTerm("cache")) })],
+    remedies: { "the other pod is deleted": deleted("loner") },
+    knownDefect: "no-wake-up-for-one-of-several-terms"
+  },
+  ...["memory", "ephemeral-storage"].map((name) => ({
+    says: name,
+    main: requesting({ [name]: "11Gi" }),
+    remedies: { "the node's allocatable grows": [patchStatus("nodes", a, { allocatable: { [name]: "11Gi" } })] }
+  })),
+  {
+    says: "a node with the topology key of its affinity",
+    node: { labels: { [rack]: undefined } },
+    others: [boundPod("db", db)],
+    spec: near(podTerm("db")),
+    remedies: { "the node gets the key": labelNode(a, { [rack]: "r1" }) }
+  },
+  {
+    says: "a pod of another namespace",
+    others: inOtherNamespace(boundPod("plain")),
+    spec: near(podTerm("db", { namespaces: [elsewhere] })),
+    remedies: { "such a pod is created on the node": [inNamespace(elsewhere, boundPod("db", db))] }
+  },
+  {
+    says: "the host port of another pod's sidecar",
+    others: [
+      boundPod("listener", {
+        spec: { initContainers: [container({ name: "sidecar", restartPolicy: "Always", ...onPort() })] }
+      })
+    ],
+    main: onPort({ hostIP: "192.0.2.1" }),
+    remedies: { "the other pod is deleted": deleted("listener") }
+  },
+  {
+    says: "as many untainted racks as minDomains",
+    others: [
+      openNode(b, { labels: { [rack]: "r2" }, allocatable: { pods: "1" }, spec: { taints: [closed] } }),
+      boundPod("twin"),
+      boundPod("third", {}, b)
+    ],
+    spec: spreading(constraint({ nodeTaintsPolicy: "Honor", minDomains: 2 })),
+    remedies: {
+      "it gets a toleration": tolerate(closed.key),
+      "the taint is removed": [change("nodes", b, { taints: null })]
+    }
   }
 ]
 
-export const waiting = (layout: Layout): Steps => [...setUp(layout), after(observed_ms, newPod(layout))]
-
-export const wokenBy = ({ remedies, says, ...layout }: Obstacle): ReadonlyArray<Situation> =>
-  Object.entries(remedies).map(([remedy, when]) => ({
+export const wokenBy = (obstacle: Obstacle, deadline_ms = prompt_ms): ReadonlyArray<Situation> => {
+  const { knownDefect, remedies, says, unnoticed = {} } = obstacle
+  const ends = isBound()
+  const deadline = sometime(knownDefect === undefined ? ends : unlessDefect(knownDefect, ends), {
+    until_ms: deadline_ms
+  })
+  return Object.entries({ ...remedies, ...unnoticed }).map(([remedy, when]) => ({
     name: `A pod that waits for ${says} is bound when ${remedy}`,
-    given: waiting(layout),
-    when,
-    ends: isBound(true)
-  }))
-
-/** The new node has what any of the obstacles asks for. */
-const newNode = (obstacle: Obstacle): Situation => {
-  const labels = { disk: "ssd", [rack]: "r2", ...shelf("s2") }
-  return {
-    name: `A pod that waits for ${obstacle.says} is bound when a node is added`,
     given: waiting(obstacle),
-    when: [openNode(own("new"), { labels, allocatable: { "example.com/gpu": "1" } })]
-  }
+    when,
+    ends,
+    timeline: [...never(ends, { until_ms: 0 }), ...(remedy in unnoticed ? [] : deadline)]
+  }))
+}
+
+const newcomer = own("new")
+/** The new node has what any of the obstacles asks for. */
+const suitable = { ...oneGpu, labels: { disk: "ssd", [rack]: "r2", ...shelf("s2") } }
+
+/** A real node has a taint until it is ready, so the event that lets the pod fit is not about its obstacle. */
+const wokenByNewNode = (obstacle: Omit<Obstacle, "remedies">): ReadonlyArray<Situation> => {
+  const name = `A pod that waits for ${obstacle.says} is bound when a node is added`
+  const given = waiting(obstacle)
+  const when = [openNode(newcomer, suitable)]
+  if (obstacle.missesNewNode === true) return [{ name, given, when, ends: isOn(newcomer) }]
+  const outcome = promptly(isOn(newcomer))
+  return [
+    { name, given, when, ...outcome },
+    {
+      name: `${name} with a taint, which is then removed`,
+      given: [...given, after(2_000, openNode(newcomer, { ...suitable, spec: { taints: [closed] } }))],
+      when: [change("nodes", newcomer, { taints: null })],
+      ...outcome
+    }
+  ]
 }
 
 export const wakeUps: ReadonlyArray<Situation> = [
-  ...[...obstacles, ...singleObstacles].flatMap(wokenBy),
-  ...obstacles.map(newNode)
+  ...[...obstacles, ...singleObstacles].flatMap((obstacle) => wokenBy(obstacle)),
+  ...obstacles.flatMap(wokenByNewNode),
+  ...wokenByNewNode({ says: "the node that its matchFields name", spec: nodeAffinityOf(byName("In", newcomer)) })
 ]
 
 const isRecord = (value: unknown): value is Fields => typeof value === "object" && value !== null
@@ -272,7 +376,7 @@ const pairOf = (first: Obstacle, second: Obstacle): Situation => {
     name: `A pod that waits for ${first.says} and for ${second.says} is bound when the second wait ends`,
     given: [...waiting(layout), after(2_000, step!), ...rest],
     when: firstRemedy(second),
-    ends: isBound(true)
+    ...promptly(isBound())
   }
 }
 

@@ -1,0 +1,142 @@
+/**
+ * The cases in which two nodes fit, and the default plugins prefer the node `a`. The outcome allows both nodes. The
+ * choice is judged by the profile "scores".
+ */
+import type { SessionStep } from "#model/events/operations/sessions.ts"
+import {
+  container,
+  create,
+  type Fields,
+  labelled,
+  named
+} from "#properties/harness/engine/generators/sessions/steps.ts"
+import type { Situation } from "#properties/harness/engine/suite/case.ts"
+import {
+  a,
+  arrival,
+  boundPod,
+  hostname,
+  type Layout,
+  openNode,
+  podWith,
+  preferred,
+  rack,
+  requesting
+} from "#properties/harness/engine/suite/components/scheduler/layout.ts"
+import { byName, cpu, expression } from "#properties/harness/engine/suite/components/scheduler/node-filters.ts"
+import {
+  b,
+  constraint,
+  db,
+  near,
+  podTerm,
+  spreading
+} from "#properties/harness/engine/suite/components/scheduler/pod-filters.ts"
+import { type NodeFields, own, patchStatus } from "#properties/harness/engine/suite/objects.ts"
+
+const preferring = (says: string, layout: Layout, other: NodeFields = {}): Situation =>
+  arrival(
+    `A pod is bound to the node ${says}`,
+    { ...layout, others: [openNode(b, other), ...(layout.others ?? [])] },
+    podWith({ spec: { nodeName: { $oneOf: [a, b] } } })
+  )
+const inOtherRack = { labels: { [rack]: "r2" } }
+const weighted = (kind: string, entry: Fields): Fields => ({
+  affinity: { [kind]: { [preferred]: [{ weight: 100, ...entry }] } }
+})
+
+const discouraged = (key: string): Fields => ({ key, effect: "PreferNoSchedule" })
+const withWeight = (weight: number, node: string): Fields => ({ weight, preference: byName("In", node) })
+const withImage = (name: string): SessionStep =>
+  patchStatus("nodes", a, { images: [{ names: [name], sizeBytes: 50_000_000_000 }] })
+/** Without its preference the pod would go to the node `b`, which has a little more room. */
+const ballast = boundPod("ballast", { labels: {}, main: cpu("500m") })
+
+export const scores: ReadonlyArray<Situation> = [
+  preferring("with more room", { others: [boundPod("large", { main: cpu("3") }, b)], main: cpu("500m") }),
+  preferring(
+    "without a PreferNoSchedule taint",
+    {},
+    { spec: { taints: [{ key: "team", effect: "PreferNoSchedule" }] } }
+  ),
+  preferring("that its node affinity prefers", {
+    spec: weighted("nodeAffinity", { preference: { matchExpressions: [expression(hostname, "In", a)] } })
+  }),
+  preferring(
+    "that its pod affinity prefers",
+    { others: [boundPod("db", db)], spec: weighted("podAffinity", { podAffinityTerm: podTerm("db") }) },
+    inOtherRack
+  ),
+  preferring(
+    "that its anti-affinity prefers",
+    { others: [boundPod("db", db, b)], spec: weighted("podAntiAffinity", { podAffinityTerm: podTerm("db") }) },
+    inOtherRack
+  ),
+  preferring(
+    "that ScheduleAnyway prefers",
+    { others: [boundPod("twin", {}, b)], spec: spreading(constraint({ whenUnsatisfiable: "ScheduleAnyway" })) },
+    inOtherRack
+  ),
+  preferring(
+    "whose PreferNoSchedule taint it tolerates",
+    {
+      node: { spec: { taints: [discouraged("team")] } },
+      others: [ballast],
+      spec: { tolerations: [discouraged("team")] }
+    },
+    { spec: { taints: [discouraged("other")] } }
+  ),
+  preferring("whose preference has the higher weight", {
+    others: [ballast],
+    spec: { affinity: { nodeAffinity: { [preferred]: [withWeight(10, b), withWeight(90, a)] } } }
+  }),
+  preferring("that has its image", { others: [ballast, withImage(own("image:1"))], main: { image: own("image:1") } }),
+  preferring("that has the latest tag of its untagged image", {
+    others: [ballast, withImage(own("image:latest"))],
+    main: { image: own("image") }
+  }),
+  preferring("that has the image of its init container", {
+    others: [ballast, withImage(own("image:1"))],
+    spec: { initContainers: [container({ name: "init", image: own("image:1") })] }
+  }),
+  preferring("whose use of CPU and memory it balances", {
+    others: [
+      boundPod("cache", { main: requesting({ cpu: "100m", memory: "2Gi" }) }),
+      boundPod("solver", { main: requesting({ cpu: "1800m", memory: "100Mi" }) }, b)
+    ],
+    main: requesting({ cpu: "2", memory: "100Mi" })
+  }),
+  preferring(
+    "of a pod that prefers it",
+    { others: [boundPod("db", { ...db, spec: weighted("podAffinity", { podAffinityTerm: podTerm("web") }) })] },
+    inOtherRack
+  ),
+  preferring(
+    "of a pod that requires it",
+    { others: [boundPod("db", { ...db, spec: near(podTerm("web")) })] },
+    inOtherRack
+  ),
+  preferring(
+    "without a pod that prefers to avoid it",
+    {
+      others: [
+        ballast,
+        boundPod("db", { ...db, spec: weighted("podAntiAffinity", { podAffinityTerm: podTerm("web") }) }, b)
+      ]
+    },
+    inOtherRack
+  ),
+  preferring(
+    "that has the topology key of ScheduleAnyway",
+    { others: [ballast], spec: spreading(constraint({ whenUnsatisfiable: "ScheduleAnyway" })) },
+    { labels: { [rack]: undefined } }
+  ),
+  preferring("without another pod of its Service", {
+    others: [
+      ballast,
+      create("services", named("web", { spec: { clusterIP: "None", selector: labelled("web") } })),
+      boundPod("twin", {}, b)
+    ]
+  }),
+  preferring("with room, although the other one reports no memory", {}, { allocatable: { memory: "0" } })
+]
