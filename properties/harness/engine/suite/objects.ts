@@ -81,15 +81,16 @@ export interface NodeFields {
   readonly labels?: Fields
   readonly spec?: Fields
   readonly allocatable?: Fields
+  readonly images?: ReadonlyArray<Fields>
 }
 
 /** No pod comes to such a Node unless it tolerates this taint. */
 export const reserved = { key: "plimsoll.test/reserved", effect: "NoSchedule" } as const
 
 /** A Node without a kubelet. */
-export const createNode = (name: string, { allocatable, labels, spec }: NodeFields = {}): SessionStep => {
+export const createNode = (name: string, { allocatable, images, labels, spec }: NodeFields = {}): SessionStep => {
   const amounts = { cpu: "4", memory: "4Gi", "ephemeral-storage": "10Gi", pods: "20", ...allocatable }
-  const status = { capacity: amounts, allocatable: amounts }
+  const status = { capacity: amounts, allocatable: amounts, ...(images && { images }) }
   const allLabels = { "kubernetes.io/hostname": name, [zoneLabel]: "zone-c", ...labels }
   return create("nodes", named(name, { spec: { taints: [reserved], ...spec }, status }, { labels: allLabels }))
 }
