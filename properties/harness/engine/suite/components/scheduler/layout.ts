@@ -51,8 +51,8 @@ export interface Layout {
   readonly labels?: Fields
 }
 
-export const openNode = (name: string, { allocatable = {}, labels, spec }: NodeFields = {}): SessionStep =>
-  createNode(name, { allocatable, labels: { ...ofCase, [rack]: "r1", ...labels }, spec: { taints: [], ...spec } })
+export const openNode = (name: string, { labels, spec, ...rest }: NodeFields = {}): SessionStep =>
+  createNode(name, { ...rest, labels: { ...ofCase, [rack]: "r1", ...labels }, spec: { taints: [], ...spec } })
 
 /** A node that counts as a part of its rack, but has a taint that the pod does not tolerate. */
 export const closedNode = (name: string, inRack: string | undefined, labels: Fields = {}): SessionStep =>

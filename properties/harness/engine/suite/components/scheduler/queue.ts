@@ -60,6 +60,7 @@ import {
   reserved
 } from "#properties/harness/engine/suite/objects.ts"
 import { type Counts, createdSince } from "#properties/harness/engine/suite/outcomes.ts"
+import { relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const together = (count: number, layout: Layout): Steps => range(count).map((index) => newPod(layout, `pod-${index}`))
 const onA = (count: number, left = 0): Counts => [
@@ -223,11 +224,14 @@ export const queue: ReadonlyArray<Situation> = [
   }
 ]
 
+/** A deletion is also played with an expired watch, and the pod must come after the new list. */
+const seenAfter_ms = ([first]: Steps): number => (first?.request.verb === "delete" ? relisted_ms : observed_ms)
+
 /** After the change, a new pod comes that would have fitted before it. */
 const closedBy = (says: string, steps: Steps, layout: Layout = {}): Situation => ({
   name: `${says}, and then a pod arrives`,
   given: setUp(layout),
-  when: [...steps, after(observed_ms, newPod(layout))],
+  when: [...steps, after(seenAfter_ms(steps), newPod(layout))],
   ends: isRejected()
 })
 

@@ -2,7 +2,6 @@
  * The cases in which two nodes fit, and the default plugins prefer the node `a`. The outcome allows both nodes. The
  * choice is judged by the profile "scores".
  */
-import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   container,
   create,
@@ -32,7 +31,7 @@ import {
   podTerm,
   spreading
 } from "#properties/harness/engine/suite/components/scheduler/pod-filters.ts"
-import { type NodeFields, own, patchStatus } from "#properties/harness/engine/suite/objects.ts"
+import { type NodeFields, own } from "#properties/harness/engine/suite/objects.ts"
 
 const preferring = (says: string, layout: Layout, other: NodeFields = {}): Situation =>
   arrival(
@@ -47,8 +46,7 @@ const weighted = (kind: string, entry: Fields): Fields => ({
 
 const discouraged = (key: string): Fields => ({ key, effect: "PreferNoSchedule" })
 const withWeight = (weight: number, node: string): Fields => ({ weight, preference: byName("In", node) })
-const withImage = (name: string): SessionStep =>
-  patchStatus("nodes", a, { images: [{ names: [name], sizeBytes: 50_000_000_000 }] })
+const withImage = (name: string): NodeFields => ({ images: [{ names: [name], sizeBytes: 50_000_000_000 }] })
 /** Without its preference the pod would go to the node `b`, which has a little more room. */
 const ballast = boundPod("ballast", { labels: {}, main: cpu("500m") })
 
@@ -90,13 +88,19 @@ export const scores: ReadonlyArray<Situation> = [
     others: [ballast],
     spec: { affinity: { nodeAffinity: { [preferred]: [withWeight(10, b), withWeight(90, a)] } } }
   }),
-  preferring("that has its image", { others: [ballast, withImage(own("image:1"))], main: { image: own("image:1") } }),
+  preferring("that has its image", {
+    node: withImage(own("image:1")),
+    others: [ballast],
+    main: { image: own("image:1") }
+  }),
   preferring("that has the latest tag of its untagged image", {
-    others: [ballast, withImage(own("image:latest"))],
+    node: withImage(own("image:latest")),
+    others: [ballast],
     main: { image: own("image") }
   }),
   preferring("that has the image of its init container", {
-    others: [ballast, withImage(own("image:1"))],
+    node: withImage(own("image:1")),
+    others: [ballast],
     spec: { initContainers: [container({ name: "init", image: own("image:1") })] }
   }),
   preferring("whose use of CPU and memory it balances", {
