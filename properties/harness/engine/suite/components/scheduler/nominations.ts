@@ -154,7 +154,11 @@ export const nominations: ReadonlyArray<Situation> = [
   },
   ...keepsOut("with its host port", { main: { ...cpu("3"), ...onPort() } }, { main: onPort() }),
   ...keepsOut("that its anti-affinity selects", db, { spec: apartFrom(podTerm("db")) }),
-  ...keepsOut("that avoids it", ranked(10, "3", apartFrom(podTerm("db"))), db),
+  // kube-scheduler skips this filter for a pod that has no terms and that no bound pod avoids, so the pod has a term.
+  ...keepsOut("that avoids it", ranked(10, "3", apartFrom(podTerm("db"))), {
+    ...db,
+    spec: apartFrom(podTerm("cache"))
+  }),
   ...keepsOut(
     "that adds to the skew",
     { others: [slowVictim, closedNode("b", "r2")] },

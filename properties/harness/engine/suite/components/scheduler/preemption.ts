@@ -66,7 +66,25 @@ const budget = create(
   named("guarded", { spec: { minAvailable: 1, selector: { matchLabels: labelled("guarded") } } })
 )
 
-const allowing = (status: Fields): Steps => [budget, patchStatus("poddisruptionbudgets", "guarded", status)]
+const longAgo = "2000-01-01T00:00:00Z"
+
+/** The PDB with the status that its controller would write. */
+const allowing = (disruptionsAllowed: number, rest: Fields = {}): Steps => {
+  const state =
+    disruptionsAllowed > 0
+      ? { status: "True", reason: "SufficientPods" }
+      : { status: "False", reason: "InsufficientPods" }
+  const condition = {
+    type: "DisruptionAllowed",
+    ...state,
+    message: "",
+    observedGeneration: 1,
+    lastTransitionTime: longAgo
+  }
+  const counts = { expectedPods: 2, desiredHealthy: 1, currentHealthy: 1 + disruptionsAllowed, disruptionsAllowed }
+  const status = { ...counts, observedGeneration: 1, conditions: [condition], ...rest }
+  return [budget, patchStatus("poddisruptionbudgets", "guarded", status)]
+}
 const guardedOrMiddle = [openNode(b), victim("guarded", 0, "4"), victim("middle", 5, "4", b)]
 
 const deleting = { metadata: { deletionTimestamp: {} } }
@@ -268,18 +286,18 @@ export const preemption: ReadonlyArray<Situation> = [
   choosing(
     "A PDB that allows a disruption protects no single victim",
     ["guarded"],
-    [...allowing({ disruptionsAllowed: 1 }), ...guardedOrMiddle]
+    [...allowing(1), ...guardedOrMiddle]
   ),
   choosing(
     "A PDB that allows one disruption protects two victims",
     ["middle"],
-    [...allowing({ disruptionsAllowed: 1 }), ...guardedOrMiddle, renamed("second", victim("guarded", 0, "1"))],
+    [...allowing(1), ...guardedOrMiddle, renamed("second", victim("guarded", 0, "1"))],
     ranked(10, "4")
   ),
   choosing(
     "A PDB does not protect a pod that it lists as disrupted",
     ["guarded"],
-    [...allowing({ disruptedPods: { guarded: "2000-01-01T00:00:00Z" } }), ...guardedOrMiddle]
+    [...allowing(0, { disruptedPods: { guarded: longAgo } }), ...guardedOrMiddle]
   ),
   choosing(
     "A PDB of another namespace protects no victim",
