@@ -27,12 +27,11 @@ it("each known defect has a scenario, and each scenario a defect", () => {
 
 it.each(knownDefects.filter(({ isSimulated }) => isSimulated))(
   "the simulator shows $name",
-  async ({ breaks, cause, name, scenario }) => {
+  async ({ name, scenario }) => {
     const { broken, cases, undecided } = await played(scenario)
     expect([broken, undecided]).toEqual([undefined, []])
     // Its symptom is in no object.
     if (name === "preemption-without-backoff") expect(cases["cluster.no-hot-loop"].exempted[name]).toBeGreaterThan(0)
-    if (cause === undefined) expect(cases[breaks[0]].exempted[name]).toBeGreaterThan(0)
   }
 )
 

@@ -6,6 +6,7 @@ import { decodeRunInput } from "#properties/harness/engine/generators/run-input.
 import { Run } from "#properties/harness/engine/run.ts"
 import { bugs } from "#properties/harness/engine/bugs/scheduler.ts"
 import { outsideChecks } from "#properties/harness/dev/strength/from-outside.ts"
+import { knownDefectsIn } from "#properties/harness/engine/report/known-defects.ts"
 import { ExternalScheduler } from "#properties/testing/external-scheduler.ts"
 
 describe("a lost wake-up", () => {
@@ -127,6 +128,12 @@ describe("a wake-up that Kubernetes omits", () => {
   it.each(Object.entries(omitted))("for a %s is counted, and allows one flush", (name, given) => {
     expect(boundAfter(given(), 300_000)).toBe(`no-wake-up-for-${name}`)
     expect(boundAfter(given(), 450_000)).toContain("it fits a")
+  })
+
+  it("is a known defect exactly if upstream calls it a bug", () => {
+    const exempted = Object.fromEntries(Object.values(omitted).map((given) => [boundAfter(given(), 300_000), 1]))
+    const sources = knownDefectsIn({ "scheduler.binds-promptly": { exempted } }).map(({ source }) => source)
+    expect(sources.toSorted()).toEqual(["kubernetes/kubernetes#139161", "kubernetes/kubernetes#141354"])
   })
 
   it("is not the removal of a pod whose anti-affinity kept the pod out", () => {

@@ -68,22 +68,24 @@ const budget = create(
 
 const longAgo = "2000-01-01T00:00:00Z"
 
+const condition = { type: "DisruptionAllowed", message: "", observedGeneration: 1, lastTransitionTime: longAgo }
+
 /** The PDB with the status that its controller would write. */
-const allowing = (disruptionsAllowed: number, rest: Fields = {}): Steps => {
-  const state =
-    disruptionsAllowed > 0
-      ? { status: "True", reason: "SufficientPods" }
-      : { status: "False", reason: "InsufficientPods" }
-  const condition = {
-    type: "DisruptionAllowed",
-    ...state,
-    message: "",
+const allowingOne: Steps = [
+  budget,
+  patchStatus("poddisruptionbudgets", "guarded", {
     observedGeneration: 1,
-    lastTransitionTime: longAgo
-  }
-  const counts = { expectedPods: 2, desiredHealthy: 1, currentHealthy: 1 + disruptionsAllowed, disruptionsAllowed }
-  const status = { ...counts, observedGeneration: 1, conditions: [condition], ...rest }
-  return [budget, patchStatus("poddisruptionbudgets", "guarded", status)]
+    expectedPods: 2,
+    desiredHealthy: 1,
+    currentHealthy: 2,
+    disruptionsAllowed: 1,
+    conditions: [{ ...condition, status: "True", reason: "SufficientPods" }]
+  })
+]
+const afterEviction = {
+  disruptionsAllowed: 0,
+  disruptedPods: { guarded: longAgo },
+  conditions: [{ ...condition, status: "False", reason: "InsufficientPods" }]
 }
 const guardedOrMiddle = [openNode(b), victim("guarded", 0, "4"), victim("middle", 5, "4", b)]
 
@@ -286,18 +288,18 @@ export const preemption: ReadonlyArray<Situation> = [
   choosing(
     "A PDB that allows a disruption protects no single victim",
     ["guarded"],
-    [...allowing(1), ...guardedOrMiddle]
+    [...allowingOne, ...guardedOrMiddle]
   ),
   choosing(
     "A PDB that allows one disruption protects two victims",
     ["middle"],
-    [...allowing(1), ...guardedOrMiddle, renamed("second", victim("guarded", 0, "1"))],
+    [...allowingOne, ...guardedOrMiddle, renamed("second", victim("guarded", 0, "1"))],
     ranked(10, "4")
   ),
   choosing(
     "A PDB does not protect a pod that it lists as disrupted",
     ["guarded"],
-    [...allowing(0, { disruptedPods: { guarded: longAgo } }), ...guardedOrMiddle]
+    [...allowingOne, patchStatus("poddisruptionbudgets", "guarded", afterEviction), ...guardedOrMiddle]
   ),
   choosing(
     "A PDB of another namespace protects no victim",

@@ -27,6 +27,7 @@ import {
   podWith,
   priorityClass,
   priorityOf,
+  prompt_ms,
   promptly,
   rack,
   rejected,
@@ -120,7 +121,9 @@ export const queue: ReadonlyArray<Situation> = [
       ...setUp(crowded),
       ...[1, 9, 5].flatMap((value) => [priorityClass(value, "Never"), newPod(patient(value), `priority-${value}`)])
     ],
-    when: [after(6_000, remove("pods", "large"))],
+    // A pod in its back-off may be overtaken, and another case's change would start a new back-off.
+    when: [after(prompt_ms, remove("pods", "large"))],
+    isAlone: true,
     ...promptly([...isBound("priority-9"), ...onA(1, 2)])
   },
   {
