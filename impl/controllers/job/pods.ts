@@ -22,7 +22,9 @@ export const hasFailed = (job: Job, pod: Pod): boolean => pod.status.phase === "
   || (!replacesOnlyFailed(job) && pod.metadata.deletionTimestamp !== undefined && pod.status.phase !== "Succeeded")
 
 /** NaN if the annotation is missing. */
-const numberIn = ({ metadata: { annotations = {} } }: Pod, name: string): number => Number(annotations[name])
+/** NaN unless the annotation is a decimal integer that is not negative. */
+const numberIn = ({ metadata: { annotations = {} } }: Pod, name: string): number =>
+  /^\+?\d+$/.test(annotations[name] ?? "") ? Number(annotations[name]) : NaN
 /** The pod's completion index. Undefined if it is missing or not below spec.completions. */
 export const indexOf = (job: Job, pod: Pod): number | undefined => {
   const index = numberIn(pod, indexAnnotation)
