@@ -2,7 +2,7 @@
  * controller/revisions: the ControllerRevisions of a StatefulSet or a DaemonSet, one for each of its templates.
  * Source: pkg/controller/history/controller_history.go, daemon/update.go constructHistory, v1.36.
  * Deviates: The hash of a revision is computed over JSON, so its name differs from that in a real cluster. A DaemonSet
- * neither merges duplicate revisions nor releases one whose labels no longer match.
+ * does not release a revision whose labels no longer match.
  * Deviates: A StatefulSet or DaemonSet syncs after every change of one of its revisions. In Kubernetes a StatefulSet
  * waits for another event.
  * Deviates: A StatefulSet reuses only a revision that equals its template. Kubernetes also reuses the latest revision

@@ -18,11 +18,11 @@ import { ownersOfRevision, revisionLabel, Revisions } from "#impl/controller/rev
 import { NotYet, type Sync } from "#impl/controller/sync.ts"
 import { templateHash } from "#impl/controller/template-hash.ts"
 import { type Census, type Changes, manage, roll } from "#impl/controllers/daemon-set/changes.ts"
+import { hashOf, repairHistory } from "#impl/controllers/daemon-set/history.ts"
 import { eligibilityOf, isUpdated, newPod, targetOf } from "#impl/controllers/daemon-set/nodes.ts"
 import { recordDecision } from "#impl/controllers/daemon-set/trace-events.ts"
 import { keyOf } from "#model/kinds.ts"
 import * as limits from "#model/limits/controllers/daemon-set.ts"
-import type { ControllerRevision } from "#model/objects/controller-revision.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver, isReady } from "#model/objects/pod/phase.ts"
 import { millisOf } from "#model/objects/time.ts"
@@ -91,8 +91,6 @@ const changesOf = (
   return [changes, wait_ms]
 }
 
-const hashOf = ({ metadata }: ControllerRevision): string => metadata.labels?.[revisionLabel] ?? metadata.name
-
 const act = Effect.fnUntraced(function*(sync: Sync<"daemonsets">, input: SyncInput, on: Services) {
   const { expectationsSatisfied, object: set, owned, view, wall_ms } = input
   const { metadata: { generation }, spec, status } = set
@@ -121,7 +119,8 @@ const act = Effect.fnUntraced(function*(sync: Sync<"daemonsets">, input: SyncInp
     yield* sync.reportActing({ ...status, ...counts })
   }
   if (failure !== undefined) return yield* Effect.fail(failure)
-  const old = revisions.all.filter((one) => one !== matching)
+  if (writes.length === 0) yield* repairHistory(sync, on.client, revisions, owned)
+  const old = revisions.all.filter((one) => !revisions.matches(one))
   const unused = old.filter((one) => !owned.some(({ metadata }) => metadata.labels?.[revisionLabel] === hashOf(one)))
   const surplus = Math.max(0, old.length - spec.revisionHistoryLimit)
   if (expectationsSatisfied) yield* revisions.delete(unused.slice(0, surplus))
