@@ -11,6 +11,7 @@ import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { beginsDeletion, isClaimable, isDisrupted, keyOfOwner, podSetsOf } from "#properties/controller/decisions.ts"
+import { retryAfterUnobservedClaim_ms } from "#properties/controllers/stateful-set/unobserved-claims.ts"
 import { lag_ms } from "#properties/framework/specification/recent.ts"
 import { revisionsWithTemplate } from "#properties/controller/revisions.ts"
 import { blockedSync, claimTerminating } from "#properties/controllers/stateful-set/blocked.ts"
@@ -22,6 +23,7 @@ import type { Stored } from "#properties/framework/history/store.ts"
 import { isNamespaceTerminating, namespaceTerminating } from "#properties/framework/obstacles/creation.ts"
 import { cachedComponent, type Commit, type Origin } from "#properties/framework/specification/cached.ts"
 import type { Component, Postponement } from "#properties/framework/specification/component.ts"
+import { retryBackoff } from "#properties/framework/specification/watch.ts"
 
 /** The API server itself removes a pod at once if it has finished or has no node. */
 const isForced = (pod: Pod): boolean =>
@@ -115,10 +117,11 @@ const waits = (history: History, set: StatefulSet, work: string): ReadonlyArray<
   if (isNamespaceTerminating(history, set.metadata.namespace)) {
     return [{ exemption: namespaceTerminating, until_ms: Infinity }]
   }
-  if (work !== "creation" && work !== "deletion") return []
+  const retry = { exemption: retryBackoff, until_ms: retryAfterUnobservedClaim_ms(history, statefulSetController, set) }
+  if (work !== "creation" && work !== "deletion") return [retry]
   const blocked = blockedSync(history, set)
   if (blocked !== undefined) return [{ exemption: blocked, until_ms: Infinity }]
-  return [{ exemption: claimTerminating, until_ms: claimsBlockUntil_ms(history, set) }]
+  return [retry, { exemption: claimTerminating, until_ms: claimsBlockUntil_ms(history, set) }]
 }
 
 /**

@@ -15,12 +15,16 @@ const failsSyncs = ({ liveReads = [] }: AnyComponent, { resource, verb }: Failin
 /** Every back-off has reached its maximum after this many failures. */
 const failures_max = 64
 
-/** The delay after every retry has failed for that long. It allows for one more failure, of a sync for an event. */
-const delayAfter_ms = ({ backoff_ms }: AnyComponent, failing_ms: number): number => {
+/** The delay after every retry has failed for that long. The sync for each of `events` is a further failure. */
+export const delayAfter_ms = (
+  { backoff_ms }: Pick<AnyComponent, "backoff_ms">,
+  failing_ms: number,
+  events = 1
+): number => {
   let failures = 1
   let next_ms = backoff_ms(failures)
   while (next_ms <= failing_ms && failures < failures_max) next_ms += backoff_ms(++failures)
-  return backoff_ms(failures + 1)
+  return backoff_ms(failures + events)
 }
 
 /**
