@@ -106,7 +106,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
   }),
   prompt(cronJobController, {
     id: "cron-job.history-limited",
-    says: "a CronJob's finished or deleted Jobs leave its active list, and its history limits apply, within seconds",
+    says: "a CronJob's status records its finished or deleted Jobs, and its history limits apply, within seconds",
     work: { status: "status.written", cleanup: "job.deleted" }
   }),
   settled(cronJobController, {

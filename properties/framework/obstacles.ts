@@ -11,6 +11,7 @@ import type { Obstacle } from "#properties/framework/obstacles/obstacle.ts"
 import { toRemoval, toStart } from "#properties/framework/obstacles/pods.ts"
 import { toScheduling } from "#properties/framework/obstacles/scheduling.ts"
 import type { Change } from "#properties/framework/specification/component.ts"
+import type { Failure } from "#properties/framework/specification/failure.ts"
 
 /**
  * By the step that they prevent. The subject is a workload for the creation of its pods, any object for another write
@@ -29,6 +30,17 @@ export const obstacleTo = (
   changes?: ReadonlyArray<Change>
 ): Obstacle<never> | undefined =>
   obstacles[step].find(({ applies }) => applies(subject as never, { history, now, changes }))
+
+/** The obstacle that may have caused the failure. A quota, for example, does not explain an invalid object. */
+export const obstacleBehind = (
+  failure: Failure | undefined,
+  step: Step,
+  subject: ApiObject,
+  history: History
+): Obstacle<never> | undefined =>
+  obstacles[step]
+    .filter(({ mayInvalidate }) => mayInvalidate === true || failure?.isInvalid !== true)
+    .find(({ applies }) => applies(subject as never, { history, now: history.now }))
 
 /** True if an object that an obstacle to the step reads has changed since that time. */
 export const mayHaveEnded = (step: Step, { metadata }: ApiObject, { now }: History, since_ms: number): boolean => {

@@ -50,11 +50,15 @@ export const nextTime_ms = ({ spec }: CronJob, after_ms: number): number => {
 }
 
 function* due({ cronJob, deleted, jobs, view }: View): Generator<Work<Write>> {
-  const { active = [] } = cronJob.status
+  const { active = [], lastSuccessfulTime = "" } = cronJob.status
+  const unrecorded = jobs.find(({ status }) => (status.completionTime ?? "") > lastSuccessfulTime)
   const finished = jobs.find((job) => isFinished(job) && active.some(({ uid }) => uid === job.metadata.uid))
   if (finished !== undefined || deleted.length > 0) {
     const job = finished === undefined ? `deleted Job ${deleted[0]}` : `finished Job ${finished.metadata.name}`
     yield { name: "status", write: "status.written", detail: `it lists the ${job} as active` }
+  } else if (unrecorded !== undefined) {
+    const detail = `its lastSuccessfulTime is before the completionTime of ${unrecorded.metadata.name}`
+    yield { name: "status", write: "status.written", detail }
   }
   const isLive = (name: string): boolean => jobs.some((job) => job.metadata.name === name && !hasDeletionTimestamp(job))
   const expired = expiredJobs(view).find(isLive)
@@ -83,7 +87,8 @@ const chart = decisionChart<View, Write>({
     "status.written": "Records the active Jobs, and a new Job's time as lastScheduleTime."
   },
   work: {
-    status: "status.active lists a Job that has finished or is deleted.",
+    status: `status.active lists a Job that has finished or is deleted, or one of the CronJob's Jobs has a
+      completionTime after status.lastSuccessfulTime.`,
     cleanup: "A finished Job without a deletionTimestamp is beyond its history limit.",
     start: `The state is scheduling, and the concurrencyPolicy is not Forbid or status.active is empty. It is due from
       the first time of the schedule after since_ms.`

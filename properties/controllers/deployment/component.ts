@@ -14,11 +14,12 @@ import { beginsDeletion, deletionBy } from "#properties/controller/decisions.ts"
 import type { History } from "#properties/framework/history.ts"
 import { writerOf } from "#properties/framework/history/clients.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
-import { obstacleTo } from "#properties/framework/obstacles.ts"
+import { mayHaveEnded, obstacleBehind } from "#properties/framework/obstacles.ts"
 import type { Exemption } from "#properties/framework/property.ts"
 import { cachedComponent, type Commit, type Origin } from "#properties/framework/specification/cached.ts"
 import { recordingEnded } from "#properties/framework/specification/checks.ts"
 import type { Component } from "#properties/framework/specification/component.ts"
+import type { Failure } from "#properties/framework/specification/failure.ts"
 
 const ownerKeyOf = (set: ReplicaSet): string | undefined => {
   const owner = controllerOf(set)
@@ -162,6 +163,16 @@ const retriesExhausted: Exemption = {
   reason: "The Deployment controller drops a key after 15 failed syncs, and a freed quota triggers no sync."
 }
 
+const retries_max = 15
+
+const mayHaveGivenUp = (deployment: Deployment, failures: ReadonlyArray<Failure>, history: History): boolean => {
+  // A recording shows no attempts.
+  if (!history.requests.hasFaults) return progressOf(deployment)?.status === "False"
+  if (failures.length < retries_max) return false
+  const { at_ms, isInvalid } = failures.at(-1)!
+  return isInvalid !== true || mayHaveEnded("write", deployment, history, at_ms)
+}
+
 export const deploymentController: Component<View, Write> = cachedComponent<View, Write>({
   name: "the Deployment controller",
   part: "deployment-controller",
@@ -203,17 +214,20 @@ export const deploymentController: Component<View, Write> = cachedComponent<View
       }
     }
   },
-  waits: (history) => (subject, work) => {
-    if (work.name !== "creation" || !history.views.isReal("deployment-controller")) return []
-    const { now, requests } = history
-    const isStopping = now.replicasets
-      .by("owner", subject.metadata.uid)
-      .some(({ status }) => status.terminatingReplicas !== 0)
-    // A recording may lack the old pods.
-    if (!requests.hasFaults && !isRolling(subject as Deployment) && isStopping)
-      return [{ exemption: recordingEnded, until_ms: Infinity }]
-    const wasRefused = progressOf(subject as Deployment)?.status === "False"
-    const exemption = obstacleTo("write", subject, history) ?? (wasRefused ? retriesExhausted : undefined)
-    return exemption === undefined ? [] : [{ exemption, until_ms: Infinity }]
-  }
+  waits:
+    (history) =>
+    (subject, work, _, failures = []) => {
+      if (work.name !== "creation" || !history.views.isReal("deployment-controller")) return []
+      const { now, requests } = history
+      const isStopping = now.replicasets
+        .by("owner", subject.metadata.uid)
+        .some(({ status }) => status.terminatingReplicas !== 0)
+      // A recording may lack the old pods.
+      if (!requests.hasFaults && !isRolling(subject as Deployment) && isStopping)
+        return [{ exemption: recordingEnded, until_ms: Infinity }]
+      const obstacle = obstacleBehind(failures.at(-1), "write", subject, history)
+      const exemption =
+        obstacle ?? (mayHaveGivenUp(subject as Deployment, failures, history) ? retriesExhausted : undefined)
+      return exemption === undefined ? [] : [{ exemption, until_ms: Infinity }]
+    }
 })

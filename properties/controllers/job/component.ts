@@ -1,12 +1,11 @@
 /** The Job controller as the checks see it, with the back-off that its process must remember. */
-import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { OwnerView } from "#model/controller/owner-view.ts"
 import { type BackOff, endOf_ms, noBackOff } from "#model/controllers/job/back-off.ts"
 import { censusOf } from "#model/controllers/job/census.ts"
 import { specification } from "#model/controllers/job/decision.ts"
 import type { Job } from "#model/controllers/job/laws.ts"
 import { deadlineOf_ms } from "#model/controllers/job/outcome.ts"
-import { hasSucceeded, uncountedOf } from "#model/controllers/job/pods.ts"
+import { actionFor, hasFailed, hasSucceeded, uncountedOf } from "#model/controllers/job/pods.ts"
 import { backOffIn, type View, type Write } from "#model/controllers/job/view.ts"
 import { batch_ms } from "#model/limits/controllers/job.ts"
 import { trackingFinalizer } from "#model/objects/job.ts"
@@ -31,12 +30,27 @@ interface Entry {
 const ignoresFailures = ({ spec }: Job): boolean =>
   spec.podFailurePolicy?.rules.some(({ action }) => action === "Ignore") === true
 
-/** True if every possible view that allows the write gives the same back-off. */
-const isUnambiguous = (view: View): boolean => {
+const runningIn = ({ active = 0, terminating = 0 }: Job["status"]): number => active + terminating
+
+/** The shortest back-off of all possible views that allow a write of this status. `view` is one of them. */
+const shortestBackOff = (view: View, status: Job["status"], { now }: History): BackOff => {
   const { owner: job, pods } = view.cached
-  const hasExited = (pod: Pod): boolean =>
-    !hasDeletionTimestamp(pod) && pod.status.containerStatuses?.every(({ state }) => state.terminated) === true
-  return !ignoresFailures(job) && !pods.some(hasSucceeded) && censusOf(view).newly.failed.every(hasExited)
+  if (pods.some(hasSucceeded)) return noBackOff
+  const { failed } = censusOf(view).newly
+  if (failed.length === 0) return view.remembered
+  // The end of a deleted pod changes while it stops.
+  const earliestEnd_ms = (pod: Pod): number => {
+    const versions = now.pods.versions(pod.metadata.uid).flatMap(({ object }) => object ?? [])
+    return Math.min(...[pod, ...versions].filter((version) => hasFailed(job, version)).map(endOf_ms))
+  }
+  // The status lists no ignored failure, so only its lower counts show that the sync has observed one.
+  const countsFewer = runningIn(job.status) - runningIn(status) >= failed.length
+  const observed = failed.filter((pod) =>
+    actionFor(job, pod) === "Ignore" ? countsFewer : status.uncountedTerminatedPods?.failed?.includes(pod.metadata.uid)
+  )
+  const { failures, last_ms } = view.remembered
+  if (observed.length === 0) return { failures, last_ms: Math.min(last_ms, ...failed.map(earliestEnd_ms)) }
+  return { failures: failures + observed.length, last_ms: Math.max(...observed.map(earliestEnd_ms)) }
 }
 
 class BackOffs implements Memory<Job, View> {
@@ -94,7 +108,7 @@ class BackOffs implements Memory<Job, View> {
     if (isExact && [...newly.failed, ...newly.succeeded].some(({ metadata }) => view.sync.patched.has(metadata.uid)))
       return
     const { uid } = view.cached.owner.metadata
-    const after = isExact || isUnambiguous(view) ? backOffIn(view) : noBackOff
+    const after = isExact ? backOffIn(view) : shortestBackOff(view, (write.owner as Job).status, this.#history)
     const entries = this.#entries.get(uid) ?? new Map<string | undefined, Entry>()
     entries.delete(process)
     this.#entries.set(uid, entries.set(process, { process, isExact, request, before: view.remembered, after }))

@@ -52,6 +52,7 @@ export const namespaceTerminating: Obstacle<Workload> = {
 const admission: Obstacle<Workload> = {
   // A recording shows neither the admission plugins nor their refusals, except in a ReplicaSet's condition.
   name: "admission",
+  mayInvalidate: true,
   reason: "A webhook, an admission policy or Pod Security may refuse the write.",
   reads: { namespaces: "namespace", ...Object.fromEntries(admissionKinds.map((kind) => [kind, "cluster"])) },
   applies: ({ metadata, status }, { history, now }) => {
@@ -86,6 +87,7 @@ export const toCreation: ReadonlyArray<Obstacle<Workload>> = [
   },
   {
     name: "limit-range",
+    mayInvalidate: true,
     reason: "A LimitRange of the namespace may forbid the pod's resources.",
     reads: { limitranges: "namespace" },
     applies: ({ metadata }, { now }) => now.limitranges.by("namespace", metadata.namespace).some(mayForbid)
@@ -113,6 +115,7 @@ export const toCreation: ReadonlyArray<Obstacle<Workload>> = [
   {
     // Kubernetes' controller sends no pod without labels. Source: pkg/controller/controller_utils.go createPods, v1.36.
     name: "invalid-template",
+    mayInvalidate: true,
     reason: "The workload's template gives a pod that is not valid.",
     applies: (workload, { history }) => {
       const hasLabels = Object.keys(workload.spec?.template?.metadata?.labels ?? {}).length > 0

@@ -19,4 +19,6 @@ export interface Obstacle<Subject> extends Exemption {
   readonly reads?: { readonly [R in Resource]?: "cluster" | "namespace" | "node" }
   readonly uses?: ReadonlyArray<new (moment: Moment, history: History) => Part>
   readonly applies: (subject: Subject, state: State) => boolean
+  /** True if it can make the API server call a correct component's object invalid. */
+  readonly mayInvalidate?: boolean
 }

@@ -11,14 +11,9 @@ import type { Request } from "#properties/framework/history/requests.ts"
 import type { Sync } from "#properties/framework/history/syncs.ts"
 import { Busy } from "#properties/framework/specification/busy.ts"
 import type { AnyComponent, Observer } from "#properties/framework/specification/component.ts"
+import type { Failure } from "#properties/framework/specification/failure.ts"
 
-export interface Failure {
-  readonly at_ms: number
-  /** When the back-off that it allows ends. */
-  readonly retry_ms: number
-  /** True if the API server refused the request for its content, and no fault was in force. */
-  readonly isRefusal: boolean
-}
+type Cause = Omit<Failure, "at_ms" | "retry_ms">
 
 interface Streak {
   count: number
@@ -49,6 +44,12 @@ export const attemptEvents = [
 const failures_max = 64
 /** These follow from what another client did, or from the server's load. */
 const transientCodes: ReadonlyArray<number> = [404, 409, 429]
+const invalidCodes: ReadonlyArray<number> = [400, 422]
+/**
+ * A status needs the ControllerRevision or the ReplicaSet of the template, but none of these.
+ * Source: syncReplicaSet, syncDaemonSet, performUpdate, syncJob and the CronJob's sync in pkg/controller, v1.36.
+ */
+const dependents: ReadonlyArray<string | undefined> = ["pods", "jobs", "persistentvolumeclaims"]
 
 export class Attempts {
   readonly busy = new Busy()
@@ -137,12 +138,15 @@ export class Attempts {
     if (code > 0 && code < 300) return
     const isDelayed = this.#history.able.wasDelayed(kindOfProcess(actor), at_ms, at_ms + 1)
     const request = this.#history.requests.at(line)
-    const isNameTaken = code === 409 && request?.event.verb === "create" && request.event.subresource === undefined
+    const isCreation = request?.event.verb === "create" && request.event.subresource === undefined
+    const isNameTaken = code === 409 && isCreation
     const isRefusal = (isNameTaken || (code >= 400 && code < 500 && !transientCodes.includes(code))) && !isDelayed
+    const isInvalid = isRefusal && invalidCodes.includes(code)
+    const allowsStatus = isRefusal && isCreation && dependents.includes(request.event.resource)
     // A call to the cloud may be about a subject that no longer exists.
     const isOfAnySubject = event.type === "cloudCall.ended" && sync === undefined
     for (const key of isOfAnySubject ? [""] : this.#failedKeys(sync, request)) {
-      this.#fail(key, sync, isRefusal)
+      this.#fail(key, sync, { isRefusal, isInvalid, allowsStatus })
       if (event.type === "cloudCall.ended") this.#streakOf(key).keptUntil_ms = this.failuresOf(key).at(-1)!.retry_ms
     }
   }
@@ -165,7 +169,7 @@ export class Attempts {
   #notePostponement({ actor, entity }: Line, { resource, wrote }: { resource: string; wrote: number }): void {
     const queue = `${this.#component.queues[0]}:`
     if (!entity.startsWith(queue) || this.#history.informers.revision(actor, resource) >= wrote) return
-    this.#fail(entity.slice(queue.length), undefined, false)
+    this.#fail(entity.slice(queue.length), undefined, { isRefusal: false })
   }
 
   /** Lengthens the key's next back-off, and starts none. */
@@ -182,7 +186,7 @@ export class Attempts {
     return streak
   }
 
-  #fail(key: string, sync: Sync<Request> | undefined, isRefusal: boolean): void {
+  #fail(key: string, sync: Sync<Request> | undefined, cause: Cause): void {
     const { at_ms } = this.#history
     const streak = this.#streakOf(key)
     if (sync === undefined || sync !== streak.lastSync) this.notePossibleFailure(key)
@@ -191,7 +195,7 @@ export class Attempts {
     // A sync can also fail without a failed request, as when its owner turns out to be terminating.
     const retry_ms = at_ms + slow(Math.max(this.#component.backoff_ms(streak.count + 1), throttled_ms))
     // The first failures stay, because they tell how long the subject's work has been refused.
-    if (streak.failures.push({ at_ms, retry_ms, isRefusal }) > failures_max) streak.failures.splice(failures_max / 2, 1)
+    if (streak.failures.push({ at_ms, retry_ms, ...cause }) > failures_max) streak.failures.splice(failures_max / 2, 1)
   }
 
   /** The latest failures for the key, oldest first. A pass over all subjects is a sync with the empty key. */

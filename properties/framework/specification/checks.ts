@@ -4,12 +4,12 @@
  */
 import { differenceText } from "#model/difference.ts"
 import type { Line } from "#model/events.ts"
-import { type ApiObject, keyOf } from "#model/kinds.ts"
+import type { ApiObject } from "#model/kinds.ts"
 import { type AnyWrite, conditionsOf, stateCondition } from "#model/specification.ts"
 import type { History } from "#properties/framework/history.ts"
 import { viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { reaction_ms } from "#properties/framework/history/deadlines.ts"
-import { mayHaveEnded, obstacleTo } from "#properties/framework/obstacles.ts"
+import { mayHaveEnded, obstacleBehind } from "#properties/framework/obstacles.ts"
 import {
   always,
   type Always,
@@ -254,11 +254,11 @@ export const settled = <View, Write extends AnyWrite>(typed: Component<View, Wri
 /** Once an obstacle has ended, the component may still wait out the back-off of the last attempt that it caused. */
 const obstacleAtRest = (history: History, watch: Watch, subject: ApiObject, item: Item): Exemption | undefined => {
   const step = item.work.write === "pod.created" ? "creation" : "write"
-  const last = watch.attempts.failuresOf(keyOf(subject)).at(-1)
+  const last = watch.failuresDelaying(subject, item).at(-1)
   const isRefused = last?.isRefusal === true
   // A recording shows no attempts.
   if (step === "write" && !isRefused && history.requests.hasFaults) return undefined
-  const obstacle = obstacleTo(step, subject, history)
+  const obstacle = obstacleBehind(last, step, subject, history)
   if (obstacle !== undefined || !isRefused || last.retry_ms <= history.at_ms) return obstacle
   return mayHaveEnded(step, subject, history, last.at_ms - viewLag_ms) ? retryBackoff : undefined
 }

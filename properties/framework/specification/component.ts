@@ -8,6 +8,7 @@ import type { Request } from "#properties/framework/history/requests.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
 import type { Exemption, Obligation } from "#properties/framework/property/kinds.ts"
 import type { Need } from "#properties/framework/required-events.ts"
+import type { Failure } from "#properties/framework/specification/failure.ts"
 
 export type Postponement = NonNullable<Obligation["exempt"]>[number]
 
@@ -53,7 +54,12 @@ export interface Observer<View, Write extends AnyWrite> {
   /** The other objects that a report of the subject's late work names. */
   readonly relatedTo?: (subject: ApiObject) => ReadonlyArray<ApiObject>
   /** What the rules let the component wait for. `cause` is the commit that made the work due, if that is known. */
-  readonly waits?: (subject: ApiObject, work: Work, cause: Change | undefined) => ReadonlyArray<Postponement>
+  readonly waits?: (
+    subject: ApiObject,
+    work: Work,
+    cause: Change | undefined,
+    failures?: ReadonlyArray<Failure>
+  ) => ReadonlyArray<Postponement>
 }
 
 export interface Component<View, Write extends AnyWrite> {

@@ -11,10 +11,11 @@ import { kindOfWriter, writerOf } from "#properties/framework/history/clients.ts
 import { Clocks } from "#properties/framework/history/clocks.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import type { ClockShare, Exemption, Obligation } from "#properties/framework/property/kinds.ts"
-import { attemptEvents, Attempts, type Failure } from "#properties/framework/specification/attempts.ts"
+import { attemptEvents, Attempts } from "#properties/framework/specification/attempts.ts"
 import type { AnyComponent, Decision, Observer, Postponement } from "#properties/framework/specification/component.ts"
 import { Deadlines, type Duty, isListedCommit, type Item } from "#properties/framework/specification/deadlines.ts"
 import { type Explained, explained } from "#properties/framework/specification/explanation.ts"
+import type { Failure } from "#properties/framework/specification/failure.ts"
 import { inOneLine, mismatchOfWork } from "#properties/framework/specification/mismatches.ts"
 import { needless, NeedlessWrites } from "#properties/framework/specification/needless-writes.ts"
 import { ReachedTargets, TargetWatch } from "#properties/framework/specification/targets.ts"
@@ -303,6 +304,13 @@ export class Watch implements Part {
     return requests.hasFaults ? started_ms : Math.max(started_ms, able.since_ms(process) ?? at_ms)
   }
 
+  /** The failures whose back-off the work may wait for. A sync that fails may set no timer for a later status. */
+  failuresDelaying(subject: ApiObject, { since, work }: Item): ReadonlyArray<Failure> {
+    const failures = this.attempts.failuresOf(keyOf(subject))
+    const isStatusOfCommit = work.write === "status.written" && this.timer_ms(work) <= since.line.at_ms
+    return isStatusOfCommit ? failures.filter(({ allowsStatus }) => allowsStatus !== true) : failures
+  }
+
   /**
    * The deadline is the component's reaction time and a margin. It starts again at each write that does the work, and
    * after the back-off of each failed attempt that `isExempt` accepts. A recording shows no faults, so there it counts
@@ -316,7 +324,7 @@ export class Watch implements Part {
     const since_ms = Math.max(since.line.at_ms, this.written_ms(subject, work.write), this.#start_ms(work, process))
     const timer_ms = faultFree.doClocksAgree ? (work.timer_ms ?? 0) : slow(work.timer_ms ?? 0)
     const within_ms = deadlineOf_ms(this.#component) + more_ms + timer_ms + (this.observer.queued_ms?.(subject) ?? 0)
-    const failures = this.attempts.failuresOf(keyOf(subject))
+    const failures = this.failuresDelaying(subject, item)
     const exempt: Array<Postponement> = []
     if (work.obstacle !== undefined) exempt.push({ exemption: work.obstacle, until_ms: Infinity })
     const now_ms = this.#history.end_ms ?? this.#history.at_ms
@@ -327,7 +335,7 @@ export class Watch implements Part {
       work.obstacle !== undefined ||
       failures.length > 0
     ) {
-      exempt.push(...(this.observer.waits?.(subject, work, verified === undefined ? undefined : since) ?? []))
+      exempt.push(...(this.observer.waits?.(subject, work, verified === undefined ? undefined : since, failures) ?? []))
       const retry_ms = failures.findLast(isExempt)?.retry_ms
       if (retry_ms !== undefined) exempt.push({ exemption: retryBackoff, until_ms: retry_ms })
       const unseen_ms = retryAfterUnseenFailures_ms(this.#history, this.#component, since_ms)
