@@ -8,7 +8,7 @@ import {
   podCollectorSuite
 } from "#properties/harness/engine/suite/components/cleanup.ts"
 import { cloudSuite } from "#properties/harness/engine/suite/components/cloud.ts"
-import { cronJobSuite, ttlSuite } from "#properties/harness/engine/suite/components/cron-job.ts"
+import { cronJobSuite } from "#properties/harness/engine/suite/components/cron-job.ts"
 import { daemonSetSuite } from "#properties/harness/engine/suite/components/daemon-set.ts"
 import { deploymentSuite } from "#properties/harness/engine/suite/components/deployment.ts"
 import { endpointSliceSuite } from "#properties/harness/engine/suite/components/endpoint-slice.ts"
@@ -28,6 +28,7 @@ import {
   ephemeralVolumeSuite,
   protectionSuite
 } from "#properties/harness/engine/suite/components/storage.ts"
+import { ttlSuite } from "#properties/harness/engine/suite/components/ttl.ts"
 import { derivedCases } from "#properties/harness/engine/suite/families.ts"
 import { changeOf_ms } from "#properties/harness/engine/suite/input.ts"
 

@@ -1,125 +1,177 @@
 /** The cases of the DaemonSet controller. Each has two machines of its own, which its DaemonSet selects. */
-import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   after,
-  container,
-  type Fields,
-  kept,
+  create,
   labelled,
-  list,
+  named,
   nthPod,
   patch,
   podSpecWith,
   remove
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import { caseId, type EndState, type Situation, type Suite } from "#properties/harness/engine/suite/case.ts"
+import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import { placement } from "#properties/harness/engine/suite/components/daemon-set/placement.ts"
+import {
+  a,
+  ofCase,
+  pods,
+  podsOnA,
+  resource,
+  rolling,
+  rollOut,
+  set,
+  setTaints,
+  withStatus,
+  workers
+} from "#properties/harness/engine/suite/components/daemon-set/steps.ts"
+import { ownedPodsOf } from "#properties/harness/engine/suite/components/shared/pod-owners.ts"
+import {
+  findRevisions,
+  firstRevision,
+  hasRevision,
+  historyOf,
+  onDelete,
+  revisions
+} from "#properties/harness/engine/suite/components/shared/revisions.ts"
+import { earlyNamesakesOf, lifeOf } from "#properties/harness/engine/suite/components/shared/workload-life.ts"
 import {
   brokenImage,
   creates,
-  createWorkload,
+  creations,
   deletes,
-  earlyNamesakesOf,
-  lifeOf,
+  hasPod,
+  livePods,
   reports,
-  setImage,
+  touch,
   webPod,
   webPods,
   withImage,
+  withoutOwner,
   type Workload
 } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
-  change,
   controllerManager,
   counted,
   createNode,
+  gated,
   neverReady,
   own,
-  ownWorker,
   pairsOf,
   relabel,
   removeNow,
-  reserved,
-  toleratesReserved
+  setReady,
+  slowToStop
 } from "#properties/harness/engine/suite/objects.ts"
+import {
+  atLeast,
+  atMost,
+  type Counts,
+  createdBefore,
+  firstBetween,
+  never,
+  throughout
+} from "#properties/harness/engine/suite/outcomes.ts"
 import { addedAndReplaced, firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
 
-const resource = "daemonsets"
-const a = own("a")
-const ofCase = { "plimsoll.test/case": caseId }
-const workers = ["a", "b"].map((name) => ownWorker(name, { labels: ofCase }))
-
-const set = (spec: Fields = {}, podSpec: Fields = podSpecWith()): SessionStep =>
-  createWorkload(resource, spec, { nodeSelector: ofCase, tolerations: [toleratesReserved], ...podSpec })
-const rollOut = (image = "web:2"): SessionStep => setImage(resource, image)
-const rolling = (maxSurge: number | string, maxUnavailable: number | string): Fields => ({
-  updateStrategy: { rollingUpdate: { maxSurge, maxUnavailable } }
-})
-const setTaints = (...effects: ReadonlyArray<string>): SessionStep =>
-  change("nodes", a, { taints: [reserved, ...effects.map((effect) => ({ key: "maintenance", effect }))] })
-const pods = (count: number): ReadonlyArray<EndState> => counted("pods", count)
 const given = [set()]
-const onlyOnA = { key: "kubernetes.io/hostname", operator: "In", values: [a] }
 
-const placement: ReadonlyArray<Situation> = [
-  { name: "A node with a NoSchedule taint gets no pod", given: [setTaints("NoSchedule")], when: given, ends: pods(1) },
-  {
-    name: "A node with a PreferNoSchedule taint gets a pod",
-    given: [setTaints("PreferNoSchedule")],
-    when: given,
-    ends: pods(2)
-  },
-  {
-    name: "A cordoned node gets a pod",
-    given: [change("nodes", a, { unschedulable: true })],
-    when: given,
-    ends: pods(2)
-  },
-  {
-    name: "The template's node affinity limits the nodes",
-    given: [
-      set(
-        {},
-        podSpecWith({
-          affinity: {
-            nodeAffinity: {
-              requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [onlyOnA] }] }
-            }
-          }
-        })
-      )
-    ],
-    ends: pods(1)
-  },
-  { name: "The template names one node", given: [set({}, podSpecWith({ nodeName: a }))], ends: pods(1) },
-  {
-    name: "A pod that no node has room for is created once",
-    given: [set({}, podSpecWith({}, container({ resources: { requests: { cpu: "1000" } } })))],
-    ends: pods(2)
-  },
-  {
-    name: "A pod becomes available after minReadySeconds",
-    given: [set({ minReadySeconds: 10 })],
-    ends: counted(resource, 1, { status: { numberAvailable: 2 } })
-  }
-]
-
+/** `old` and `updated` are the numbers of pods if no new one becomes ready. */
 const bounds = [
-  { maxSurge: 0, maxUnavailable: 1 },
-  { maxSurge: 0, maxUnavailable: "1%" },
-  { maxSurge: 0, maxUnavailable: "100%" },
-  { maxSurge: 1, maxUnavailable: 0 },
-  { maxSurge: "100%", maxUnavailable: 0 }
+  { maxSurge: 0, maxUnavailable: 1, old: 1, updated: 1 },
+  { maxSurge: 0, maxUnavailable: "1%", old: 1, updated: 1 },
+  { maxSurge: 0, maxUnavailable: "100%", old: 0, updated: 2 },
+  { maxSurge: 1, maxUnavailable: 0, old: 2, updated: 1 },
+  { maxSurge: "1%", maxUnavailable: 0, old: 2, updated: 1 },
+  { maxSurge: "100%", maxUnavailable: 0, old: 2, updated: 2 }
 ]
+
+const rolledOut = (count: number): Counts => [
+  ...pods(count),
+  ...withImage(count, "web:2"),
+  ...withStatus({ updatedNumberScheduled: count })
+]
+const hashLabel = "controller-revision-hash"
 
 const rollouts: ReadonlyArray<Situation> = [
-  ...bounds.flatMap(({ maxSurge, maxUnavailable }) => {
+  ...bounds.flatMap(({ maxSurge, maxUnavailable, old, updated }) => {
     const name = `Two pods are rolled out with maxSurge ${maxSurge} and maxUnavailable ${maxUnavailable}`
     const creation = [set(rolling(maxSurge, maxUnavailable))]
+    const timeline = throughout([...atLeast(livePods(old)), ...atMost(livePods(old + updated))])
+    const halfway = [...withImage(old, "web:1"), ...withImage(updated, brokenImage)]
     return [
-      { name, given: creation, when: [rollOut()], ends: withImage(2, "web:2") },
-      { name: `${name}, and no new pod becomes ready`, given: creation, when: [rollOut(brokenImage)] }
+      { name, given: creation, when: [rollOut()], timeline, ends: rolledOut(2) },
+      { name: `${name}, and no new pod becomes ready`, given: creation, when: [rollOut(brokenImage)], ends: halfway }
     ]
   }),
+  {
+    name: "An old pod that is not ready uses up maxUnavailable",
+    given: [set({}, gated()), after(8_000, webPods), setReady(nthPod(0), true)],
+    when: [rollOut()],
+    ends: [...withImage(1, "web:1"), ...withImage(1, "web:2"), ...withStatus({ numberReady: 1 })]
+  },
+  {
+    name: "With a surge, old pods that are not ready are all replaced at once",
+    given: [set(rolling(1, 0), neverReady)],
+    when: [rollOut()],
+    ends: rolledOut(2)
+  },
+  {
+    name: "With a surge, a third template replaces a new pod that never became ready",
+    given: [set(rolling(1, 0)), after(8_000, rollOut(brokenImage))],
+    when: [rollOut()],
+    ends: rolledOut(2)
+  },
+  {
+    name: "With a surge, an old pod that is not ready is deleted from a node with a NoSchedule taint",
+    given: [set(rolling(1, 0), neverReady), after(8_000, setTaints("NoSchedule"))],
+    when: [rollOut()],
+    ends: [...rolledOut(1), ...creations("pods", 1)]
+  },
+  {
+    name: "With a surge, the old pod stays for the 30 minReadySeconds of the new one",
+    given: [set({ ...rolling(1, 0), minReadySeconds: 30 }, podSpecWith({ nodeName: a }))],
+    when: [after(70_000, rollOut())],
+    timeline: firstBetween(28_000, 48_000, withImage(0, "web:1")),
+    ends: rolledOut(1)
+  },
+  {
+    name: "Without a surge, a node gets its new pod only when the old one is gone",
+    given: [set(rolling(0, 2), slowToStop)],
+    when: [rollOut()],
+    timeline: never(counted("pods", 3, { status: { phase: { $oneOf: ["Pending", "Running"] } } })),
+    ends: rolledOut(2)
+  },
+  {
+    name: "A pod without a hash counts as updated by its template generation",
+    given: [webPod("legacy", podSpecWith({ nodeName: a }), { labels: { app: "web", "pod-template-generation": "1" } })],
+    when: given,
+    ends: [...hasPod("legacy"), ...pods(2), ...withStatus({ updatedNumberScheduled: 2 })]
+  },
+  {
+    name: "A revision that loses its hash gets one again",
+    given,
+    when: [findRevisions, relabel(revisions, firstRevision, { [hashLabel]: null })],
+    ends: [...counted(revisions, 1, { metadata: { labels: { [hashLabel]: {} } } }), ...createdBefore(livePods(2))]
+  },
+  {
+    name: "Of two equal revisions the higher stays, and the pods get its hash",
+    given,
+    when: [
+      findRevisions,
+      create(
+        revisions,
+        named(
+          "twin",
+          { revision: 5, data: "{{revisions.items.0.data}}" },
+          { labels: { app: "web", [hashLabel]: "twin" } }
+        )
+      )
+    ],
+    ends: [
+      ...counted(revisions, 1),
+      ...createdBefore(counted("pods", 2, { metadata: { labels: { [hashLabel]: "twin" } } }))
+    ]
+  },
   {
     name: "Old pods that are not ready are all replaced at once",
     given: [set({}, neverReady)],
@@ -128,26 +180,27 @@ const rollouts: ReadonlyArray<Situation> = [
   },
   {
     name: "With OnDelete, only a deleted pod gets the new revision",
-    given: [set({ updateStrategy: { type: "OnDelete" } }), after(4_000, rollOut())],
+    given: [set(onDelete), after(8_000, rollOut())],
     when: [webPods, removeNow("pods", nthPod(0))],
-    ends: withImage(1, "web:2")
+    ends: [...withImage(1, "web:1"), ...withImage(1, "web:2"), ...withStatus({ updatedNumberScheduled: 1 })]
   },
   {
     name: "A rollback uses the old revision again",
-    given: [...given, after(4_000, rollOut())],
+    given: [...given, after(8_000, rollOut())],
     when: [rollOut("web:1")],
-    ends: counted("controllerrevisions", 2)
+    ends: [...counted(revisions, 2), ...hasRevision(3, "web:1"), ...withImage(2, "web:1")]
   },
   {
     name: "A node gets a NoSchedule taint before a rollout with a surge",
-    given: [set(rolling(1, 0)), after(4_000, setTaints("NoSchedule"))],
-    when: [rollOut()]
+    given: [set(rolling(1, 0)), after(8_000, setTaints("NoSchedule"))],
+    when: [rollOut()],
+    ends: [...rolledOut(1), ...creations("pods", 1)]
   }
 ]
 
 const pairs: ReadonlyArray<Situation> = pairsOf({
   "a surge": rolling(1, 0),
-  minReadySeconds: { minReadySeconds: 4 },
+  minReadySeconds: { minReadySeconds: 30 },
   "no history": { revisionHistoryLimit: 0 }
 }).map(({ fields, says }) => ({
   name: `A DaemonSet with ${says} loses a pod during a rollout`,
@@ -160,10 +213,7 @@ const leave = relabel("nodes", a, { "plimsoll.test/case": null })
 const spare = createNode(own("spare"), { labels: ofCase })
 const tolerant = [set({}, podSpecWith({ tolerations: [{ operator: "Exists" }], terminationGracePeriodSeconds: 0 }))]
 
-const revisions = "controllerrevisions"
-const findRevisions = kept("revisions", list(revisions))
-const firstRevision = "{{revisions.items.0.metadata.name}}"
-const daemonSets: Workload = { kind: "DaemonSet", resource, creation: (podSpec) => set({}, podSpec) }
+const daemonSets: Workload = { kind: "DaemonSet", resource, creation: (podSpec, spec) => set(spec, podSpec) }
 
 const watches: ReadonlyArray<Situation> = [
   { name: "A DaemonSet is added", given: [], when: given, writes: [creates, reports(resource)], ends: pods(2) },
@@ -172,31 +222,54 @@ const watches: ReadonlyArray<Situation> = [
     given,
     when: [rollOut()],
     writes: [{ verb: "create", resource: "controllerrevisions", does: "creates a revision" }],
-    ends: withImage(2, "web:2")
+    ends: [...rolledOut(2), ...counted(revisions, 2), ...withStatus({ collisionCount: 0 })]
   },
   { name: "A Node is added", given: tolerant, when: [spare], ends: pods(3) },
-  { name: "A Node is deleted", given: [spare, ...tolerant], when: [remove("nodes", own("spare"))] },
+  {
+    name: "A Node is deleted",
+    given: [spare, ...tolerant],
+    when: [remove("nodes", own("spare"))],
+    lasts_ms: 70_000,
+    ends: pods(2)
+  },
   {
     name: "A node's labels change so that it is selected",
     given: [leave, ...given],
     when: [relabel("nodes", a, ofCase)],
     ends: pods(2)
   },
-  { name: "A node's labels change so that it is no longer selected", given, when: [leave], writes: [deletes] },
-  { name: "A node gets a NoSchedule taint, and keeps its pod", given, when: [setTaints("NoSchedule")], ends: pods(2) },
-  { name: "A node gets a NoExecute taint", given, when: [setTaints("NoExecute")] },
+  {
+    name: "A node's labels change so that it is no longer selected",
+    given,
+    when: [leave],
+    writes: [deletes],
+    ends: [...pods(1), ...podsOnA(0)]
+  },
+  {
+    name: "A node gets a NoSchedule taint, and keeps its pod",
+    given,
+    when: [setTaints("NoSchedule")],
+    ends: createdBefore(livePods(2)),
+    needsNoWork: true
+  },
+  { name: "A node gets a NoExecute taint", given, when: [setTaints("NoExecute")], ends: [...pods(1), ...podsOnA(0)] },
   {
     name: "A node loses its taint",
     given: [setTaints("NoSchedule"), after(1_000, set())],
     when: [setTaints()],
     ends: pods(2)
   },
-  { name: "A second pod that matches is added to a node", given, when: [webPod("twin", podSpecWith({ nodeName: a }))] },
+  {
+    name: "A second pod that matches is added to a node",
+    given,
+    when: [webPod("twin", podSpecWith({ nodeName: a }))],
+    ends: [...pods(2), ...createdBefore(livePods(2))]
+  },
   {
     name: "A pod's labels change so that it no longer matches",
     given,
     when: [webPods, relabel("pods", nthPod(0), labelled("other"))],
-    ends: pods(3)
+    ends: [...livePods(2), ...withoutOwner("pods", 1)]
   },
   {
     name: "The revision is deleted",
@@ -206,15 +279,41 @@ const watches: ReadonlyArray<Situation> = [
   },
   {
     name: "An old revision gets the highest number",
-    given: [set({ updateStrategy: { type: "OnDelete" } }), after(4_000, findRevisions), rollOut()],
+    given: [set(onDelete), after(8_000, findRevisions), rollOut()],
     when: [after(4_000, patch(revisions, firstRevision, { revision: 9 }))],
     ends: counted(revisions, 1, { revision: 10 })
   },
+  {
+    name: "A pod loses its owner reference",
+    given,
+    when: [webPods, patch("pods", nthPod(0), { metadata: { ownerReferences: null } })],
+    ends: createdBefore(livePods(2))
+  },
+  {
+    name: "The revision loses its owner reference",
+    given,
+    when: [findRevisions, patch(revisions, firstRevision, { metadata: { ownerReferences: null } })],
+    ends: [...counted(revisions, 1), ...withoutOwner(revisions, 0)]
+  },
   ...earlyNamesakesOf(daemonSets),
   ...lifeOf(daemonSets),
-  ...addedAndReplaced({ says: "The current revision", given, ...firstOf(revisions, ["data", "revision"]) }),
-  replaced({ says: "A pod", given, ...firstOf("pods") }),
-  replaced({ says: "A Node with a pod", given: tolerant, creation: spare, isAlone: true })
+  // A new revision that has its owner triggers no sync.
+  ...addedAndReplaced({
+    says: "The current revision",
+    given,
+    afterwards: [touch(resource)],
+    ...firstOf(revisions, ["data", "revision"])
+  }).map((situation) => ({
+    ...situation,
+    needsNoWork: true,
+    ends: [...createdBefore(livePods(2)), ...hasRevision(1, "web:1")]
+  })),
+  { ...replaced({ says: "A pod", given, ...firstOf("pods") }), needsNoWork: true, ends: [...pods(2), ...podsOnA(1)] },
+  {
+    ...replaced({ says: "A Node with a pod", given: tolerant, creation: spare, isAlone: true }),
+    needsNoWork: true,
+    ends: livePods(3)
+  }
 ]
 
 const onOwnMachines = (situations: ReadonlyArray<Situation>): ReadonlyArray<Situation> =>
@@ -228,6 +327,8 @@ export const daemonSetSuite: Suite = {
   groups: {
     placement: onOwnMachines(placement),
     rollouts: onOwnMachines(rollouts),
+    pods: onOwnMachines(ownedPodsOf(daemonSets)),
+    history: onOwnMachines(historyOf(daemonSets)),
     pairs: onOwnMachines(pairs),
     watches: onOwnMachines(watches)
   }

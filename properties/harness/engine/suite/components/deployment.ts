@@ -1,25 +1,43 @@
 /** The cases of the Deployment controller. */
-import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   after,
+  container,
   create,
-  type Fields,
-  kept,
   labelled,
-  list,
   nthPod,
+  podSpecWith,
   remove,
   workload
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { EndState, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import { history } from "#properties/harness/engine/suite/components/deployment/history.ts"
+import { progress } from "#properties/harness/engine/suite/components/deployment/progress.ts"
+import {
+  annotated,
+  deployment,
+  edit,
+  firstSet,
+  orphanSet,
+  recreate,
+  resource,
+  rolledOut,
+  rolling,
+  rollOut,
+  setOf,
+  sets,
+  withCondition,
+  withStatus
+} from "#properties/harness/engine/suite/components/deployment/steps.ts"
+import { lifeOf } from "#properties/harness/engine/suite/components/shared/workload-life.ts"
 import {
   brokenImage,
-  createWorkload,
-  lifeOf,
+  creations,
+  livePods,
   reports,
-  setImage,
+  terminalPhases,
   webPods,
-  withImage
+  withImage,
+  withoutOwner
 } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   change,
@@ -29,81 +47,176 @@ import {
   manual,
   neverReady,
   pairsOf,
+  patchStatus,
   relabel,
   removeNow,
   renamed,
   slowToStop
 } from "#properties/harness/engine/suite/objects.ts"
+import {
+  atLeast,
+  type Counts,
+  createdBefore,
+  createdSince,
+  firstBetween,
+  never,
+  sometime,
+  throughout
+} from "#properties/harness/engine/suite/outcomes.ts"
 import { addedAndReplaced, firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
 
-const resource = "deployments"
-const deployment = (spec: Fields = {}, podSpec?: Fields): SessionStep =>
-  createWorkload(resource, { replicas: 2, ...spec }, podSpec)
-const edit = (spec: Fields): SessionStep => change(resource, "web", spec)
-const rollOut = (image = "web:2"): SessionStep => setImage(resource, image)
-const rolling = (maxSurge: number | string, maxUnavailable: number | string): Fields => ({
-  strategy: { rollingUpdate: { maxSurge, maxUnavailable } }
-})
-const recreate = { strategy: { type: "Recreate" } }
-const sets = kept("sets", list("replicasets", { labelSelector: "app=web" }))
-const firstSet = "{{sets.items.0.metadata.name}}"
-const withCondition = (condition: Fields): ReadonlyArray<EndState> =>
-  counted(resource, 1, { status: { conditions: [condition] } })
-
+/** `surge` and `unavailable` are the numbers for three replicas. */
 const bounds = [
-  { maxSurge: 1, maxUnavailable: 0 },
-  { maxSurge: 0, maxUnavailable: 1 },
-  { maxSurge: "25%", maxUnavailable: "25%" },
-  { maxSurge: "100%", maxUnavailable: "0%" },
-  { maxSurge: "0%", maxUnavailable: "1%" },
-  { maxSurge: 0, maxUnavailable: "100%" },
-  { maxSurge: "34%", maxUnavailable: "67%" }
+  { maxSurge: 1, maxUnavailable: 0, surge: 1, unavailable: 0 },
+  { maxSurge: 0, maxUnavailable: 1, surge: 0, unavailable: 1 },
+  { maxSurge: "25%", maxUnavailable: "25%", surge: 1, unavailable: 0 },
+  { maxSurge: "100%", maxUnavailable: "0%", surge: 3, unavailable: 0 },
+  { maxSurge: "0%", maxUnavailable: "1%", surge: 0, unavailable: 1 },
+  { maxSurge: 0, maxUnavailable: "100%", surge: 0, unavailable: 3 },
+  { maxSurge: "34%", maxUnavailable: "67%", surge: 2, unavailable: 2 }
 ]
 
+/** It stops with four old pods and three new ones. */
+const stuck = [deployment({ replicas: 5, ...rolling(2, 1) }), after(8_000, rollOut(brokenImage))]
+const bothImages = atLeast([
+  ...createdBefore(counted("pods", 1, { status: { phase: "Running" } })),
+  ...withImage(1, "web:2")
+])
+const timedOut = (count: number): Counts =>
+  counted(resource, count, { status: { conditions: [{ reason: "ProgressDeadlineExceeded" }] } })
+
 const rollouts: ReadonlyArray<Situation> = [
-  ...bounds.flatMap(({ maxSurge, maxUnavailable }) => {
+  ...bounds.flatMap(({ maxSurge, maxUnavailable, surge, unavailable }) => {
     const given = [deployment({ replicas: 3, ...rolling(maxSurge, maxUnavailable) })]
     const name = `Three pods are rolled out with maxSurge ${maxSurge} and maxUnavailable ${maxUnavailable}`
+    const timeline = unavailable === 3 ? [] : throughout(atLeast(livePods(3 - unavailable)))
+    const halfway = [...setOf("web:1", 3 - unavailable), ...setOf(brokenImage, Math.min(3, surge + unavailable))]
     return [
-      { name, given, when: [rollOut()], ends: withImage(3, "web:2") },
-      { name: `${name}, and no new pod becomes ready`, given, when: [rollOut(brokenImage)] }
+      { name, given, when: [rollOut()], timeline, ends: rolledOut(3, "web:2") },
+      { name: `${name}, and no new pod becomes ready`, given, when: [rollOut(brokenImage)], ends: halfway }
     ]
   }),
+  ...terminalPhases.map((phase) => ({
+    name: `Recreate does not wait for an old pod in the phase ${phase}`,
+    given: [
+      deployment({ replicas: 1, ...recreate }, manual()),
+      after(8_000, webPods),
+      patchStatus("pods", nthPod(0), { phase })
+    ],
+    when: [rollOut()],
+    ends: [...setOf("web:1", 0), ...setOf("web:2", 1)]
+  })),
+  {
+    name: "A Recreate rollback scales the old ReplicaSet up only when the other pods are gone",
+    given: [orphanSet("earlier", "web:2", 0), deployment(recreate, slowToStop)],
+    when: [edit({ template: { spec: podSpecWith({}, container({ image: "web:2" })) } })],
+    timeline: never(bothImages),
+    ends: [...rolledOut(2, "web:2"), ...creations("replicasets", 0)]
+  },
+  {
+    name: "A rollout that is stuck changes its strategy to Recreate",
+    given: stuck,
+    when: [edit({ strategy: { type: "Recreate", rollingUpdate: null } })],
+    ends: [...setOf("web:1", 0), ...setOf(brokenImage, 5)]
+  },
+  {
+    name: "The template and the replicas change in one update",
+    given: [deployment()],
+    when: [edit({ replicas: 4, template: { spec: { containers: [container({ image: "web:2" })] } } })],
+    ends: rolledOut(4, "web:2")
+  },
+  {
+    name: "A paused rollout is scaled in proportion",
+    given: [...stuck, after(8_000, edit({ paused: true }))],
+    when: [edit({ replicas: 12 })],
+    ends: [
+      ...setOf("web:1", 8),
+      ...setOf(brokenImage, 6, annotated({ "desired-replicas": "12", "max-replicas": "14" }))
+    ]
+  },
+  {
+    name: "Of two ReplicaSets of one size, the newer gets a single further replica",
+    given: [deployment(rolling(2, 0)), after(8_000, rollOut(brokenImage)), after(8_000, edit({ paused: true }))],
+    when: [edit({ replicas: 3 })],
+    ends: [...setOf("web:1", 2), ...setOf(brokenImage, 3)]
+  },
+  {
+    name: "ReplicaSets without a usable max-replicas annotation are scaled to the allowed total",
+    given: [
+      orphanSet("large", "web:2", 2, annotated({ "max-replicas": "0" })),
+      orphanSet("small", "web:3", 1, annotated({ "max-replicas": "-1", "desired-replicas": "many" }))
+    ],
+    when: [deployment({ replicas: 5, paused: true, ...rolling(1, 0) })],
+    ends: withStatus({ replicas: 6 })
+  },
+  {
+    name: "A paused Deployment without pods scales its latest ReplicaSet up",
+    given: [
+      deployment({ replicas: 0 }),
+      after(8_000, rollOut()),
+      after(5_000, edit({ paused: true })),
+      rollOut("web:3")
+    ],
+    when: [edit({ replicas: 2 })],
+    ends: [...setOf("web:2", 2), ...counted("replicasets", 2)]
+  },
+  {
+    name: "A paused Deployment whose new pods are all available scales an old ReplicaSet down",
+    given: [deployment(), after(6_000, edit({ paused: true }))],
+    when: [orphanSet("old", "web:0", 1)],
+    ends: [...setOf("web:0", 0), ...setOf("web:1", 2)]
+  },
   {
     name: "Recreate starts the new pods only when the old ones are gone",
     given: [deployment(recreate, slowToStop)],
     when: [rollOut()],
-    ends: withImage(2, "web:2")
+    ends: rolledOut(2, "web:2"),
+    timeline: [...never(bothImages), ...sometime(withStatus({ replicas: 0, terminatingReplicas: 2 }))]
   },
   {
     name: "Old pods that are not ready are replaced first",
-    given: [deployment(rolling(1, 0)), after(4_000, rollOut(brokenImage))],
-    when: [after(4_000, rollOut("web:3"))],
-    ends: withImage(2, "web:3")
+    given: [deployment(rolling(1, 0)), after(8_000, rollOut(brokenImage))],
+    when: [after(8_000, rollOut("web:3"))],
+    ends: rolledOut(2, "web:3"),
+    timeline: never([...setOf(brokenImage, 1), ...setOf("web:1", 1)])
   },
   {
     name: "A rollback uses the old ReplicaSet again",
-    given: [deployment(), after(4_000, rollOut())],
+    given: [deployment(), after(8_000, rollOut())],
     when: [rollOut("web:1")],
-    ends: counted("replicasets", 2)
+    ends: [
+      ...creations("replicasets", 0),
+      ...setOf("web:1", 2, annotated({ revision: "3", "revision-history": "1" })),
+      ...rolledOut(2, "web:1")
+    ]
   },
-  ...[10, 2, 0].map((replicas) => ({
+  ...[
+    { replicas: 10, old: 7, updated: 5 },
+    { replicas: 2, old: 1, updated: 2 },
+    { replicas: 0, old: 0, updated: 0 }
+  ].map(({ old, replicas, updated }) => ({
     name: `A rollout of five pods that is stuck is scaled to ${replicas}`,
-    given: [deployment({ replicas: 5, ...rolling(2, 1) }), after(5_000, rollOut(brokenImage))],
-    when: [after(4_000, edit({ replicas }))]
+    given: stuck,
+    when: [after(4_000, edit({ replicas }))],
+    ends: [...setOf("web:1", old), ...setOf(brokenImage, updated)]
   })),
   ...[0, 1].map((revisionHistoryLimit) => ({
     name: `revisionHistoryLimit ${revisionHistoryLimit} deletes the oldest ReplicaSets`,
-    given: [deployment({ replicas: 1, revisionHistoryLimit }), after(4_000, rollOut())],
+    given: [deployment({ replicas: 1, revisionHistoryLimit }), after(8_000, rollOut())],
     when: [rollOut("web:3")],
-    ends: counted("replicasets", revisionHistoryLimit + 1)
+    ends: [
+      ...counted("replicasets", revisionHistoryLimit + 1),
+      ...counted("replicasets", 0, { metadata: { annotations: annotated({ revision: "1" }) } }),
+      ...rolledOut(1, "web:3")
+    ]
   })),
   {
     name: "Two rollouts with staggered progress deadlines each time out",
-    given: [10, 25].map((seconds) =>
+    given: [30, 50].map((seconds) =>
       create(resource, workload(`within-${seconds}`, { progressDeadlineSeconds: seconds }, neverReady))
     ),
-    ends: counted(resource, 2, { status: { conditions: [{ reason: "ProgressDeadlineExceeded" }] } })
+    ends: timedOut(2),
+    timeline: [...firstBetween(28_000, 45_000, timedOut(1)), ...firstBetween(48_000, 65_000, timedOut(2))]
   },
   {
     name: "A Deployment has a name of 253 characters",
@@ -115,41 +228,48 @@ const rollouts: ReadonlyArray<Situation> = [
     given: [deployment({ progressDeadlineSeconds: 10 }, neverReady)],
     when: [after(4_000, edit({ paused: true }))],
     lasts_ms: 15_000,
-    ends: withCondition({ reason: "DeploymentPaused" })
+    ends: withCondition({ reason: "DeploymentPaused" }),
+    timeline: never(timedOut(1))
   },
   {
     name: "A Deployment that is created paused has no ReplicaSet",
     given: [deployment({ paused: true })],
-    ends: counted("replicasets", 0)
+    ends: [...creations("replicasets", 0), ...withCondition({ reason: "DeploymentPaused" })]
   },
   {
     name: "A paused Deployment is scaled, but not rolled out",
     given: [deployment(), after(4_000, edit({ paused: true })), rollOut()],
     when: [edit({ replicas: 3 })],
-    ends: withImage(3, "web:1")
+    ends: [...setOf("web:1", 3), ...counted("replicasets", 1)]
   },
   {
     name: "Another ReplicaSet has the name of the new one",
-    given: [deployment(), after(4_000, sets), remove(resource, "web", { propagationPolicy: "Background" })],
+    given: [deployment(), after(8_000, sets), remove(resource, "web", { propagationPolicy: "Background" })],
     when: [renamed(firstSet, create("replicasets", workload("other", { replicas: 0 }))), deployment()],
-    ends: counted(resource, 1, { status: { collisionCount: 1 } })
+    ends: [...withStatus({ collisionCount: 1 }), ...rolledOut(2, "web:1"), ...withoutOwner("replicasets", 1)]
   }
 ]
 
 const pairs: ReadonlyArray<Situation> = pairsOf({
   "no surge": rolling(0, 1),
-  minReadySeconds: { minReadySeconds: 4 },
+  minReadySeconds: { minReadySeconds: 30 },
   "no history": { revisionHistoryLimit: 0 },
-  "a short progress deadline": { progressDeadlineSeconds: 6 },
+  "a short progress deadline": { progressDeadlineSeconds: 32 },
   "no replicas": { replicas: 0 }
 }).map(({ fields, says }) => ({
   name: `A Deployment with ${says} is scaled during a rollout`,
   given: [deployment(fields)],
   when: [rollOut(), after(1_000, edit({ replicas: 3 }))],
-  ends: withImage(3, "web:2")
+  ends: rolledOut(3, "web:2")
 }))
 
 const given = [deployment()]
+
+const releasedAndReplaced = [
+  ...withoutOwner("replicasets", 1),
+  ...createdSince(setOf("web:1", 2)),
+  ...withStatus({ replicas: 2 })
+]
 
 const watches: ReadonlyArray<Situation> = [
   {
@@ -157,20 +277,30 @@ const watches: ReadonlyArray<Situation> = [
     given: [],
     when: given,
     writes: [{ verb: "create", resource: "replicasets", does: "creates a ReplicaSet" }, reports(resource)],
-    ends: withCondition({ type: "Available", status: "True" })
+    ends: [...rolledOut(2, "web:1"), ...creations("replicasets", 1), ...withStatus({ collisionCount: 0 })]
   },
   {
     name: "A Deployment is scaled",
     given,
     when: [edit({ replicas: 3 })],
     writes: [{ verb: "update", resource: "replicasets", does: "scales a ReplicaSet" }],
-    ends: counted("pods", 3)
+    ends: [...rolledOut(3, "web:1"), ...setOf("web:1", 3, annotated({ "desired-replicas": "3", "max-replicas": "4" }))]
   },
-  { name: "A Deployment's template changes", given, when: [rollOut()], ends: withImage(2, "web:2") },
-  { name: "A Deployment's minReadySeconds changes", given, when: [edit({ minReadySeconds: 1 })] },
+  {
+    name: "A Deployment's template changes",
+    given,
+    when: [rollOut()],
+    ends: [...rolledOut(2, "web:2"), ...setOf("web:2", 2, annotated({ revision: "2" }))]
+  },
+  {
+    name: "A Deployment's minReadySeconds changes",
+    given,
+    when: [edit({ minReadySeconds: 1 })],
+    ends: [...counted("replicasets", 1, { spec: { minReadySeconds: 1 } }), ...creations("replicasets", 0)]
+  },
   {
     name: "A Deployment's history limit shrinks",
-    given: [deployment({ replicas: 1 }), after(3_000, rollOut())],
+    given: [deployment({ replicas: 1 }), after(8_000, rollOut())],
     when: [edit({ revisionHistoryLimit: 0 })],
     writes: [{ verb: "delete", resource: "replicasets", does: "deletes an old ReplicaSet" }],
     ends: counted("replicasets", 1)
@@ -179,13 +309,13 @@ const watches: ReadonlyArray<Situation> = [
     name: "A Deployment is resumed",
     given: [deployment({ paused: true })],
     when: [edit({ paused: false })],
-    ends: counted("pods", 2)
+    ends: rolledOut(2, "web:1")
   },
   {
     name: "A ReplicaSet is deleted",
     given,
     when: [sets, remove("replicasets", firstSet)],
-    ends: counted("replicasets", 1)
+    ends: [...createdSince(setOf("web:1", 2)), ...rolledOut(2, "web:1")]
   },
   {
     name: "A user scales the ReplicaSet",
@@ -204,32 +334,46 @@ const watches: ReadonlyArray<Situation> = [
   {
     name: "An orphan ReplicaSet's labels change so that it matches",
     given: [...given, create("replicasets", workload("old", {}, manual()))],
-    when: [relabel("replicasets", "old", labelled("web"))]
+    when: [relabel("replicasets", "old", labelled("web"))],
+    ends: [
+      ...withoutOwner("replicasets", 0),
+      ...counted("replicasets", 1, { metadata: { name: "old" }, spec: { replicas: 0 } })
+    ]
   },
   {
     name: "A ReplicaSet's labels change so that it no longer matches",
     given,
-    when: [sets, relabel("replicasets", firstSet, labelled("other"))]
+    when: [sets, relabel("replicasets", firstSet, labelled("other"))],
+    ends: releasedAndReplaced
   },
   {
     name: "A ReplicaSet loses its owner reference and its labels in one update",
     given,
     when: [sets, disown("replicasets", firstSet)],
-    ends: counted("replicasets", 2)
+    ends: releasedAndReplaced
   },
   {
     name: "The last old pod of a Recreate rollout is removed",
-    given: [deployment({ replicas: 1, ...recreate }, slowToStop), after(4_000, rollOut())],
-    when: [after(4_000, webPods), removeNow("pods", nthPod(0))],
+    given: [deployment({ replicas: 1, ...recreate }, slowToStop), after(8_000, rollOut())],
+    when: [after(8_000, webPods), removeNow("pods", nthPod(0))],
     ends: withImage(1, "web:2")
   },
   ...lifeOf({ kind: "Deployment", resource, creation: (podSpec) => deployment({}, podSpec) }),
-  replaced({ says: "The new ReplicaSet", given: [deployment()], ...firstOf("replicasets") }),
+  {
+    name: "A user scales the ReplicaSet up",
+    given,
+    when: [sets, change("replicasets", firstSet, { replicas: 4 })],
+    ends: setOf("web:1", 2)
+  },
+  {
+    ...replaced({ says: "The new ReplicaSet", given, ...firstOf("replicasets") }),
+    ends: [...setOf("web:1", 2, annotated({ revision: "1" })), ...rolledOut(2, "web:1")]
+  },
   ...addedAndReplaced({
     says: "An old pod for which Recreate waits",
-    given: [deployment({ ...recreate, replicas: 1 }, slowToStop), after(4_000, rollOut())],
+    given: [deployment({ ...recreate, replicas: 1 }, slowToStop), after(8_000, rollOut())],
     ...firstOf("pods")
-  })
+  }).map((situation) => ({ ...situation, ends: rolledOut(1, "web:2") }))
 ]
 
 export const deploymentSuite: Suite = {
@@ -237,5 +381,5 @@ export const deploymentSuite: Suite = {
   prefix: "deployment",
   process: controllerManager,
   subject: resource,
-  groups: { rollouts, pairs, watches }
+  groups: { rollouts, history, progress, pairs, watches }
 }

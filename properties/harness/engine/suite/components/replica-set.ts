@@ -2,11 +2,10 @@
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   after,
-  create,
+  container,
   type Fields,
-  kept,
+  held,
   labelled,
-  named,
   nthPod,
   ownerReference,
   patch,
@@ -14,34 +13,54 @@ import {
   remove,
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { EndState, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import { ownedPodsOf } from "#properties/harness/engine/suite/components/shared/pod-owners.ts"
+import { earlyNamesakesOf, lifeOf } from "#properties/harness/engine/suite/components/shared/workload-life.ts"
 import {
+  brokenImage,
+  controlledByOther,
   creates,
   createWorkload,
+  creations,
   deletes,
-  earlyNamesakesOf,
-  lifeOf,
+  hasPod,
+  livePods,
+  otherOwner,
+  quotaOf,
   reports,
+  reportsReady,
   setImage,
   webPod,
   webPods,
-  withImage
+  withImage,
+  withoutOwner,
+  type Workload
 } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   change,
   controllerManager,
   counted,
   exiting,
+  gated,
   longName,
   manual,
   neverReady,
+  patchStatus,
   podOf,
   relabel,
   removeNow,
   renamed,
+  setReady,
   slowToStop,
   unschedulable
 } from "#properties/harness/engine/suite/objects.ts"
+import {
+  type Counts,
+  createdSince,
+  firstBetween,
+  sometime,
+  withDeleted
+} from "#properties/harness/engine/suite/outcomes.ts"
 
 interface Kind {
   readonly kind: string
@@ -49,15 +68,28 @@ interface Kind {
   readonly creationWith: (spec: Fields, podSpec?: Fields) => SessionStep
 }
 
-const owned = (count: number, kind: string): ReadonlyArray<EndState> =>
+const owned = (count: number, kind: string): Counts =>
   counted("pods", count, { metadata: { ownerReferences: [{ kind }] } })
 
+const ownerOf = ({ creationWith, kind, resource }: Kind): Workload => ({
+  kind,
+  resource,
+  creation: (podSpec, spec) => creationWith({ replicas: 2, ...spec }, podSpec)
+})
+
 const replicasOf = ({ creationWith, kind, resource }: Kind): ReadonlyArray<Situation> => {
-  const scaleTo = (replicas: number): SessionStep => change(resource, "web", { replicas })
-  const quota = create("resourcequotas", named("pods", { spec: { hard: { pods: "1" } } }))
+  const withStatus = (status: Fields): Counts => counted(resource, 1, { status })
   return [
-    { name: `A ${kind} has no replicas`, given: [creationWith({ replicas: 0 })], ends: counted("pods", 0) },
-    { name: `A ${kind} creates twenty pods`, given: [creationWith({ replicas: 20 }, manual())], ends: owned(20, kind) },
+    {
+      name: `A ${kind} has no replicas`,
+      given: [creationWith({ replicas: 0 })],
+      ends: [...creations("pods", 0), ...withStatus({ observedGeneration: 1, replicas: 0 })]
+    },
+    {
+      name: `A ${kind} creates twenty pods`,
+      given: [creationWith({ replicas: 20 }, manual())],
+      ends: [...creations("pods", 20), ...owned(20, kind), ...withStatus({ replicas: 20, readyReplicas: 0 })]
+    },
     {
       name: `A ${kind} has a name of 63 characters`,
       given: [renamed(longName, creationWith({ replicas: 1 }))],
@@ -66,59 +98,98 @@ const replicasOf = ({ creationWith, kind, resource }: Kind): ReadonlyArray<Situa
     {
       name: "Two workloads with one selector keep their own pods",
       given: [creationWith({ replicas: 1 }), renamed("twin", creationWith({ replicas: 2 }))],
-      ends: owned(3, kind)
+      ends: [...creations("pods", 3), ...counted("pods", 2, { metadata: { ownerReferences: [{ name: "twin" }] } })]
     },
     {
       name: "A pod of another controller is neither adopted nor counted",
-      given: [
-        kept("owner", create("configmaps", named("owner"))),
-        webPod("theirs", podSpecWith(), { ownerReferences: [ownerReference("owner", { controller: true })] }),
-        creationWith({ replicas: 1 })
-      ],
-      ends: counted("pods", 2)
+      given: [otherOwner, webPod("theirs", podSpecWith(), controlledByOther), creationWith({ replicas: 1 })],
+      ends: [...owned(1, kind), ...owned(1, "ConfigMap"), ...counted("pods", 2), ...withStatus({ replicas: 1 })]
     },
     {
       name: "An adopted pod keeps an owner that is no controller",
-      given: [
-        kept("owner", create("configmaps", named("owner"))),
-        webPod("shared", podSpecWith(), { ownerReferences: [ownerReference("owner")] })
-      ],
+      given: [otherOwner, webPod("shared", podSpecWith(), { ownerReferences: [ownerReference("owner")] })],
       when: [creationWith({ replicas: 1 })],
-      ends: owned(1, "ConfigMap")
+      ends: [...counted("pods", 1), ...owned(1, "ConfigMap"), ...owned(1, kind)]
     },
     {
       name: "Pods that have ended or are terminating are not adopted",
       given: [webPod("ended", exiting(0, 100)), webPod("leaving", slowToStop), after(5_000, remove("pods", "leaving"))],
       when: [after(4_000, creationWith({ replicas: 2 }))],
-      ends: owned(2, kind)
+      ends: [...createdSince(owned(2, kind)), ...withDeleted(owned(2, kind))]
     },
     {
       name: "A new template leaves the pods as they are",
       given: [creationWith({ replicas: 2 })],
       when: [setImage(resource, "web:2")],
-      ends: withImage(2, "web:1")
-    },
-    {
-      name: "Pods that become ready at staggered times each become available in time",
-      given: [creationWith({ replicas: 1, minReadySeconds: 20 })],
-      when: [after(12_000, scaleTo(2))],
-      ends: counted(resource, 1, { status: { availableReplicas: 2 } })
-    },
-    {
-      name: "A quota refuses a pod, and is deleted during the back-off",
-      given: [quota, after(2_000, creationWith({ replicas: 2 }))],
-      when: [after(4_000, remove("resourcequotas", "pods"))],
-      ends: owned(2, kind)
+      ends: [...withImage(2, "web:1"), ...withStatus({ observedGeneration: 2 })]
     }
   ]
 }
 
+const statusesOf = ({ creationWith, kind, resource }: Kind): ReadonlyArray<Situation> => {
+  const scaleTo = (replicas: number): SessionStep => change(resource, "web", { replicas })
+  const extra = { labels: { app: "web", tier: "front" }, annotations: { note: "kept" }, ...held }
+  const withStatus = (status: Fields): Counts => counted(resource, 1, { status })
+  return [
+    {
+      name: "Pods that become ready at staggered times each become available in time",
+      given: [creationWith({ replicas: 1, minReadySeconds: 40 })],
+      when: [after(20_000, scaleTo(2))],
+      ends: withStatus({ availableReplicas: 2 }),
+      timeline: [
+        ...firstBetween(18_000, 35_000, withStatus({ availableReplicas: 1 })),
+        ...firstBetween(38_000, 55_000, withStatus({ availableReplicas: 2 }))
+      ]
+    },
+    {
+      name: "A quota refuses a pod, and is deleted during the back-off",
+      given: [quotaOf({ pods: "1" }), after(2_000, creationWith({ replicas: 2 }))],
+      when: [after(4_000, remove("resourcequotas", "quota"))],
+      ends: [...owned(2, kind), ...withStatus({ conditions: null })]
+    },
+    {
+      name: "A quota refuses a part of a batch, until the workload is scaled down",
+      given: [quotaOf({ pods: "4" })],
+      when: [creationWith({ replicas: 12 }, manual()), after(20_000, scaleTo(3))],
+      timeline: sometime(
+        withStatus({ replicas: 4, conditions: [{ type: "ReplicaFailure", status: "True", reason: "FailedCreate" }] })
+      ),
+      ends: [...owned(3, kind), ...withStatus({ replicas: 3, conditions: null })]
+    },
+    {
+      name: "New pods get the template's metadata, and only they count as fully labelled",
+      given: [webPod("plain")],
+      when: [creationWith({ replicas: 2, template: { metadata: extra, spec: podSpecWith() } })],
+      ends: [...counted("pods", 1, { metadata: extra }), ...withStatus({ replicas: 2, fullyLabeledReplicas: 1 })]
+    },
+    {
+      name: "A terminating pod is replaced before it is gone",
+      given: [creationWith({ replicas: 1 }, { ...slowToStop, terminationGracePeriodSeconds: 30 })],
+      when: [webPods, remove("pods", nthPod(0))],
+      timeline: sometime([
+        ...owned(2, kind),
+        ...withStatus({ replicas: 1, terminatingReplicas: kind === "ReplicaSet" ? 1 : null })
+      ]),
+      ends: [...owned(1, kind), ...withStatus({ replicas: 1, terminatingReplicas: 0 })]
+    },
+    {
+      name: "A scale-up does not wait for the pods that a scale-down has deleted",
+      given: [creationWith({ replicas: 2 }, { ...slowToStop, terminationGracePeriodSeconds: 40 })],
+      when: [scaleTo(0), after(8_000, scaleTo(1))],
+      timeline: sometime(creations("pods", 1), { until_ms: 20_000 }),
+      ends: createdSince(livePods(1))
+    }
+  ]
+}
+
+const restarted = { name: "main", image: "web:1", imageID: "", ready: false, restartCount: 3 }
+
 const scaleDownsOf = ({ creationWith, resource }: Kind): ReadonlyArray<Situation> => {
-  const sparing = (name: string, victim: Steps, spared = webPod("spared")): Situation => ({
+  const sparing = (name: string, others: Steps, first = webPod("spared")): Situation => ({
     name: `A scale-down deletes ${name}`,
-    given: [spared, ...victim, creationWith({ replicas: 2 })],
+    given: [first, ...others, creationWith({ replicas: 2 })],
     when: [change(resource, "web", { replicas: 1 })],
-    ends: counted("pods", 1, { metadata: { name: "spared" } })
+    ends: [...hasPod("spared"), ...counted("pods", 1)]
   })
   const costing = (cost: string): Fields => ({ annotations: { "controller.kubernetes.io/pod-deletion-cost": cost } })
   return [
@@ -129,49 +200,97 @@ const scaleDownsOf = ({ creationWith, resource }: Kind): ReadonlyArray<Situation
       "a pod that is not ready, whatever its deletion cost",
       [webPod("victim", neverReady, costing("2147483647"))],
       webPod("spared", podSpecWith(), costing("-1"))
+    ),
+    sparing(
+      "the pod with the deletion cost 9 before the one with 10",
+      [webPod("victim", podSpecWith(), costing("9"))],
+      webPod("spared", podSpecWith(), costing("10"))
+    ),
+    sparing(
+      "a pending pod before a running one, whatever its deletion cost",
+      [webPod("victim", podSpecWith({}, container({ image: brokenImage })), costing("1"))],
+      webPod("spared", neverReady)
+    ),
+    sparing(
+      "the pod that has been ready for a much shorter time, although it is older",
+      [webPod("spared"), after(40_000, setReady("victim", true))],
+      webPod("victim", gated())
+    ),
+    sparing(
+      "the much younger of two pending pods",
+      [after(40_000, webPod("victim", manual()))],
+      webPod("spared", manual())
+    ),
+    sparing(
+      "the pod with more restarts, although it is older",
+      [patchStatus("pods", "victim", { containerStatuses: [restarted] }), after(40_000, webPod("spared", manual()))],
+      webPod("victim", manual())
     )
   ]
 }
 
-const watchesOf = ({ creationWith, kind, resource }: Kind): ReadonlyArray<Situation> => {
-  const creation = (podSpec?: Fields): SessionStep => creationWith({ replicas: 2 }, podSpec)
+const watchesOf = (owner: Workload): ReadonlyArray<Situation> => {
+  const { creation, kind, resource } = owner
+  const sized = (count: number): Counts => [
+    ...counted("pods", count),
+    ...owned(count, kind),
+    ...reportsReady(owner, count)
+  ]
   const given = [creation()]
   return [
-    { name: `A ${kind} is added`, given: [], when: given, writes: [creates, reports(resource)], ends: owned(2, kind) },
-    { name: `A ${kind} is scaled up`, given, when: [change(resource, "web", { replicas: 3 })], ends: owned(3, kind) },
-    { name: `A ${kind} is scaled down`, given, when: [change(resource, "web", { replicas: 1 })], writes: [deletes] },
-    { name: "minReadySeconds changes", given, when: [change(resource, "web", { minReadySeconds: 15 })] },
+    { name: `A ${kind} is added`, given: [], when: given, writes: [creates, reports(resource)], ends: sized(2) },
+    {
+      name: `A ${kind} is scaled up`,
+      given,
+      when: [change(resource, "web", { replicas: 3 })],
+      ends: [...sized(3), ...creations("pods", 1)]
+    },
+    {
+      name: `A ${kind} is scaled down`,
+      given,
+      when: [change(resource, "web", { replicas: 1 })],
+      writes: [deletes],
+      ends: sized(1)
+    },
+    {
+      name: "minReadySeconds changes",
+      given,
+      when: [change(resource, "web", { minReadySeconds: 15 })],
+      ends: counted(resource, 1, { status: { observedGeneration: 2, availableReplicas: 2 } })
+    },
     {
       name: "An orphan that matches is added",
       given,
       when: [webPod("orphan")],
-      writes: [{ verb: "update", resource: "pods", does: "adopts a pod" }]
+      writes: [{ verb: "update", resource: "pods", does: "adopts a pod" }],
+      ends: sized(2)
     },
     {
       name: "An orphan's labels change so that it matches",
       given: [...given, podOf("other", "orphan")],
-      when: [relabel("pods", "orphan", labelled("web"))]
+      when: [relabel("pods", "orphan", labelled("web"))],
+      ends: sized(2)
     },
     {
       name: "A pod's labels change so that it no longer matches",
       given,
       when: [webPods, relabel("pods", nthPod(0), labelled("other"))],
-      ends: counted("pods", 3)
+      ends: [...owned(2, kind), ...withoutOwner("pods", 1)]
     },
     {
       name: "A pod loses its owner reference",
       given,
       when: [webPods, patch("pods", nthPod(0), { metadata: { ownerReferences: null } })],
-      ends: owned(2, kind)
+      ends: sized(2)
     },
     {
       name: "A pod is replaced by a namesake that does not match",
       given: [webPod("first"), after(1_000, creation())],
       when: [removeNow("pods", "first"), podOf("other", "first")],
-      ends: owned(2, kind)
+      ends: [...owned(2, kind), ...withoutOwner("pods", 1)]
     },
-    ...earlyNamesakesOf({ kind, resource, creation }),
-    ...lifeOf({ kind, resource, creation })
+    ...earlyNamesakesOf(owner),
+    ...lifeOf(owner)
   ]
 }
 
@@ -196,7 +315,11 @@ const byExpression: Situation = {
       }
     })
   ],
-  ends: counted("pods", 3)
+  ends: [
+    ...livePods(2),
+    ...counted("pods", 3),
+    ...counted("pods", 1, { metadata: { name: "excluded", ownerReferences: null } })
+  ]
 }
 
 const podOn = (nodeName: string, name: string): SessionStep => webPod(name, podSpecWith({ nodeName }))
@@ -205,15 +328,22 @@ const podOn = (nodeName: string, name: string): SessionStep => webPod(name, podS
 const crowdedNode: Situation = {
   name: "A scale-down of a ReplicaSet that has a controller deletes a pod of the most crowded node",
   given: [
-    kept("owner", create("configmaps", named("owner"))),
+    otherOwner,
     podOn("worker-1", "first"),
     podOn("worker-1", "second"),
     after(10_000, podOn("worker-2", "alone")),
     after(1_000, replicaSets.creationWith({ replicas: 3 })),
-    patch("replicasets", "web", { metadata: { ownerReferences: [ownerReference("owner", { controller: true })] } })
+    patch("replicasets", "web", { metadata: controlledByOther })
   ],
   when: [change("replicasets", "web", { replicas: 2 })],
-  ends: counted("pods", 1, { spec: { nodeName: "worker-1" } })
+  ends: [...hasPod("alone"), ...counted("pods", 2)]
+}
+
+const pastBurst: Situation = {
+  name: "A ReplicaSet has one pod more than the 500 that a sync creates",
+  given: [replicaSets.creationWith({ replicas: 501 }, manual())],
+  isAlone: true,
+  ends: [...creations("pods", 501), ...counted("replicasets", 1, { status: { replicas: 501 } })]
 }
 
 export const replicaSetSuite: Suite = {
@@ -222,9 +352,10 @@ export const replicaSetSuite: Suite = {
   process: controllerManager,
   subject: "replicasets",
   groups: {
-    replicas: [...replicasOf(replicaSets), byExpression],
+    replicas: [...replicasOf(replicaSets), ...statusesOf(replicaSets), byExpression, pastBurst],
     "scale-downs": [...scaleDownsOf(replicaSets), crowdedNode],
-    watches: watchesOf(replicaSets)
+    pods: ownedPodsOf(ownerOf(replicaSets)),
+    watches: watchesOf(ownerOf(replicaSets))
   }
 }
 
@@ -241,8 +372,9 @@ export const replicationControllerSuite: Suite = {
   process: controllerManager,
   subject: "replicationcontrollers",
   groups: {
-    replicas: replicasOf(controllers),
+    replicas: [...replicasOf(controllers), ...statusesOf(controllers)],
     "scale-downs": scaleDownsOf(controllers),
-    watches: watchesOf(controllers)
+    pods: ownedPodsOf(ownerOf(controllers)),
+    watches: watchesOf(ownerOf(controllers))
   }
 }

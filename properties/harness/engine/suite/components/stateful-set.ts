@@ -1,94 +1,212 @@
 /** The cases of the StatefulSet controller. */
-import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   after,
   create,
-  type Fields,
-  kept,
+  held,
   labelled,
-  list,
   named,
   patch,
+  podSpecWith,
   remove,
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { EndState, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import { ownedPodsOf } from "#properties/harness/engine/suite/components/shared/pod-owners.ts"
+import {
+  findRevisions,
+  firstRevision,
+  hasRevision,
+  historyOf,
+  onDelete,
+  revisions
+} from "#properties/harness/engine/suite/components/shared/revisions.ts"
+import { lifeOf } from "#properties/harness/engine/suite/components/shared/workload-life.ts"
 import {
   brokenImage,
   creates,
-  createWorkload,
+  creations,
   deletes,
-  lifeOf,
+  hasPod,
+  livePods,
+  quotaOf,
   reports,
-  setImage,
   webPod,
-  withImage
+  withImage,
+  withoutOwner,
+  type Workload
 } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
-  change,
+  claims,
+  edit,
+  parallel,
+  partitioned,
+  podsAt,
+  resource,
+  rollOut,
+  runs,
+  set,
+  withStatus
+} from "#properties/harness/engine/suite/components/stateful-set/steps.ts"
+import { claimsOwnedBy, volumes, withClaims } from "#properties/harness/engine/suite/components/stateful-set/volumes.ts"
+import {
   claimSpec,
   controllerManager,
   counted,
   gated,
+  manual,
   neverReady,
   pairsOf,
+  patchStatus,
   podOf,
   relabel,
-  removeByForce,
   removeNow,
+  renamed,
   setReady,
   slowToStop
 } from "#properties/harness/engine/suite/objects.ts"
-import { relisted_ms, expiredWatch } from "#properties/harness/engine/suite/watch-faults.ts"
+import {
+  type Counts,
+  createdBefore,
+  firstBetween,
+  never,
+  sometime,
+  throughout
+} from "#properties/harness/engine/suite/outcomes.ts"
+import { relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 import { addedAndReplaced, firstOf } from "#properties/harness/engine/suite/watched-objects.ts"
 
-const resource = "statefulsets"
-const claims = "persistentvolumeclaims"
-const set = (spec: Fields = {}, podSpec?: Fields): SessionStep =>
-  createWorkload(resource, { replicas: 2, ...spec }, podSpec)
-const edit = (spec: Fields): SessionStep => change(resource, "web", spec)
-const rollOut = (image = "web:2"): SessionStep => setImage(resource, image)
-const parallel = { podManagementPolicy: "Parallel" }
-const partitioned = (partition: number): Fields => ({ updateStrategy: { rollingUpdate: { partition } } })
-const onDelete = { updateStrategy: { type: "OnDelete" } }
-const hasPod = (name: string): ReadonlyArray<EndState> => counted("pods", 1, { metadata: { name } })
+const nameLabel = "statefulset.kubernetes.io/pod-name"
+const terminating = (count: number): Counts => counted("pods", count, { metadata: { deletionTimestamp: {} } })
+const statefulSets: Workload = { kind: "StatefulSet", resource, creation: (podSpec, spec) => set(spec, podSpec) }
 
 const ordinals: ReadonlyArray<Situation> = [
-  { name: "The next pod waits until the one before is ready", given: [set({}, neverReady)], ends: counted("pods", 1) },
+  {
+    name: "The next pod waits until the one before is ready",
+    given: [set({}, neverReady)],
+    ends: [...podsAt(0), ...withStatus({ replicas: 1, readyReplicas: 0 })],
+    lasts_ms: 10_000
+  },
   {
     name: "With Parallel, no pod waits for another",
     given: [set({ replicas: 3, ...parallel }, neverReady)],
-    ends: counted("pods", 3)
+    ends: podsAt(0, 1, 2)
   },
-  { name: "The next pod waits for minReadySeconds", given: [set({ minReadySeconds: 10 })], ends: counted("pods", 2) },
+  {
+    name: "The next pod waits for minReadySeconds",
+    given: [set({ minReadySeconds: 30 })],
+    ends: withStatus({ availableReplicas: 2 }),
+    timeline: firstBetween(28_000, 45_000, hasPod("web-1"))
+  },
   {
     name: "A scale-down deletes the highest ordinal, and waits until it is gone",
     given: [set({ replicas: 3 }, { ...slowToStop, terminationGracePeriodSeconds: 5 })],
     when: [edit({ replicas: 1 })],
-    ends: hasPod("web-0")
+    ends: podsAt(0),
+    timeline: [...never(terminating(2)), ...sometime([...hasPod("web-1"), ...terminating(1)])]
   },
   {
     name: "A scale-down waits while a lower pod is not ready",
-    given: [set({}, gated()), after(3_000, setReady("web-0", true)), after(4_000, setReady("web-0", false))],
+    given: [set({}, gated()), after(8_000, setReady("web-0", true)), after(8_000, setReady("web-0", false))],
     when: [after(4_000, edit({ replicas: 1 }))],
-    ends: counted("pods", 2)
+    ends: [...podsAt(0, 1), ...withStatus({ observedGeneration: 2 })]
   },
   {
     name: "Ordinals are compared as numbers",
     given: [set({ replicas: 3, ordinals: { start: 8 } })],
-    when: [edit({ replicas: 2 })],
-    ends: [...hasPod("web-9"), ...counted("pods", 2)]
+    when: [edit({ replicas: 1 })],
+    ends: podsAt(8),
+    timeline: never(podsAt(8, 10))
   },
   {
     name: "The first ordinal changes",
     given: [set()],
     when: [edit({ ordinals: { start: 1 } })],
-    ends: hasPod("web-2")
+    ends: [...podsAt(1, 2), ...creations("pods", 1)]
   },
   {
     name: "A pod that matches but has another name is not adopted",
     given: [webPod("stranger"), set({ serviceName: "web" })],
-    ends: counted("pods", 2, { metadata: { ownerReferences: [{}] } })
+    ends: [...livePods(2), ...withoutOwner("pods", 1)]
+  },
+  {
+    name: "A pod has the host name, subdomain and labels of its ordinal",
+    given: [
+      set(
+        { replicas: 1, serviceName: "peers", ordinals: { start: 3 } },
+        podSpecWith({ hostname: "other", subdomain: "other" })
+      )
+    ],
+    ends: counted("pods", 1, {
+      metadata: { labels: { [nameLabel]: "web-3", "apps.kubernetes.io/pod-index": "3" } },
+      spec: { hostname: "web-3", subdomain: "peers" }
+    })
+  },
+  {
+    name: "A pod that loses the label with its name gets it back",
+    given: [set()],
+    when: [relabel("pods", "web-0", { [nameLabel]: null })],
+    ends: createdBefore(counted("pods", 1, { metadata: { labels: { [nameLabel]: "web-0" } } }))
+  },
+  {
+    name: "Two StatefulSets with one selector, whose names differ by an ordinal, keep their own pods",
+    given: [set(), renamed("web-1", set())],
+    ends: [...creations("pods", 4), ...counted(resource, 2, { status: { replicas: 2, readyReplicas: 2 } })]
+  },
+  {
+    name: "With Parallel, a scale-down deletes all its pods at once",
+    given: [set({ replicas: 4, ...parallel }, gated(slowToStop))],
+    when: [edit({ replicas: 1 })],
+    timeline: sometime(terminating(3)),
+    ends: podsAt(0)
+  },
+  {
+    name: "With Parallel, a failed pod that cannot be removed delays no other",
+    given: [
+      set({ replicas: 1, ...parallel }, manual()),
+      after(8_000, patch("pods", "web-0", { metadata: held })),
+      patchStatus("pods", "web-0", { phase: "Failed" })
+    ],
+    when: [edit({ replicas: 8 })],
+    ends: [...livePods(7), ...terminating(1)]
+  },
+  {
+    name: "With Parallel, the status counts the pods of a batch that a quota refuses in part",
+    given: [quotaOf({ pods: "2" })],
+    when: [set({ replicas: 5, ...parallel })],
+    lasts_ms: 10_000,
+    ends: withStatus({ replicas: 2, readyReplicas: 2 })
+  },
+  {
+    name: "Of two StatefulSets that select an orphan, the one of its name adopts it",
+    given: [set({ replicas: 0 }), renamed("other", set({ replicas: 0 }))],
+    when: [webPod("other-0"), webPod("stranger"), removeNow("pods", "stranger")],
+    ends: [...podsAt(), ...creations("pods", 1, { metadata: { ownerReferences: [{ name: "other" }] } })]
+  },
+  {
+    name: "A scale-down waits until the pods that it would delete have been ready for minReadySeconds",
+    given: [set()],
+    when: [edit({ replicas: 0, minReadySeconds: 40 })],
+    timeline: throughout(podsAt(0, 1), { until_ms: 28_000 }),
+    ends: podsAt()
+  },
+  {
+    name: "A scale-down deletes the only pod that is not ready",
+    given: [set({}, gated()), after(8_000, setReady("web-0", true))],
+    when: [edit({ replicas: 1 })],
+    ends: podsAt(0)
+  },
+  {
+    name: "A scale-down waits while two of the pods that it would delete are not ready",
+    given: [set({}, gated()), after(8_000, setReady("web-0", true)), after(8_000, setReady("web-0", false))],
+    when: [edit({ replicas: 0 })],
+    ends: [...podsAt(0, 1), ...withStatus({ observedGeneration: 2 })]
+  },
+  {
+    name: "A scale-up waits for a lower pod that is terminating",
+    given: [set({ replicas: 1 }, slowToStop)],
+    when: [remove("pods", "web-0"), after(4_000, edit({ replicas: 2 }))],
+    timeline: never([...terminating(1), ...hasPod("web-1")]),
+    ends: podsAt(0, 1)
   }
 ]
 
@@ -97,113 +215,114 @@ const rollouts: ReadonlyArray<Situation> = [
     name: "A rollout stops at a pod that does not become ready",
     given: [set()],
     when: [rollOut(brokenImage)],
-    ends: withImage(1, "web:1")
+    ends: [
+      ...runs("web-0", "web:1"),
+      ...runs("web-1", brokenImage),
+      ...withStatus({ currentReplicas: 1, updatedReplicas: 1 })
+    ]
   },
   ...[1, 2, 3].map((partition) => ({
     name: `A rollout of two pods has the partition ${partition}`,
     given: [set(partitioned(partition))],
     when: [rollOut()],
-    ends: withImage(Math.min(2, partition), "web:1")
+    ends: [
+      ...createdBefore(withImage(Math.min(2, partition), "web:1")),
+      ...runs("web-0", "web:1"),
+      ...withStatus({ observedGeneration: 2, updatedReplicas: Math.max(0, 2 - partition) })
+    ]
   })),
   {
     name: "A pod below the partition returns with the old revision",
-    given: [set(partitioned(1)), after(5_000, rollOut())],
+    given: [set(partitioned(1)), after(8_000, rollOut())],
     when: [removeNow("pods", "web-0")],
-    ends: withImage(1, "web:1")
+    ends: [...runs("web-0", "web:1"), ...runs("web-1", "web:2")]
   },
   {
     name: "With OnDelete, only a deleted pod gets the new revision",
-    given: [set(onDelete), after(5_000, rollOut())],
+    given: [set(onDelete), after(8_000, rollOut())],
     when: [removeNow("pods", "web-0")],
-    ends: withImage(1, "web:2")
+    ends: [...runs("web-0", "web:2"), ...runs("web-1", "web:1")]
   },
   {
     name: "A rollback uses the old revision again",
-    given: [set({ replicas: 1 }), after(4_000, rollOut())],
+    given: [set({ replicas: 1 }), after(8_000, rollOut())],
     when: [rollOut("web:1")],
-    ends: counted("controllerrevisions", 2)
+    ends: [...counted(revisions, 2), ...hasRevision(3, "web:1"), ...runs("web-0", "web:1")]
   },
   {
     name: "revisionHistoryLimit 0 deletes the revisions that no pod has",
     given: [set({ replicas: 1, revisionHistoryLimit: 0 })],
     when: [rollOut()],
-    ends: counted("controllerrevisions", 1)
-  }
+    ends: [...counted(revisions, 1), ...hasRevision(2, "web:2")]
+  },
+  {
+    name: "A negative revisionHistoryLimit keeps every revision",
+    given: [set({ replicas: 1, revisionHistoryLimit: -1 })],
+    when: [rollOut()],
+    ends: [...counted(revisions, 2), ...runs("web-0", "web:2")]
+  },
+  {
+    name: "A rollout goes on when its partition is lowered",
+    given: [set(partitioned(1)), after(8_000, rollOut())],
+    when: [edit(partitioned(0))],
+    ends: [...withImage(2, "web:2"), ...withStatus({ currentReplicas: 2, updatedReplicas: 2 })]
+  },
+  {
+    name: "A scale-up below the partition uses the old revision",
+    given: [set({ replicas: 1, ...partitioned(2) }), after(8_000, rollOut())],
+    when: [edit({ replicas: 3 })],
+    ends: [...runs("web-1", "web:1"), ...runs("web-2", "web:2")]
+  },
+  {
+    name: "A pod that a stuck rollout has not reached returns",
+    given: [set(), after(8_000, rollOut(brokenImage))],
+    when: [removeNow("pods", "web-0")],
+    ends: runs("web-0", brokenImage)
+  },
+  {
+    name: "With Parallel, a rollout replaces a pod that was never ready",
+    given: [set(parallel), after(8_000, rollOut(brokenImage))],
+    when: [rollOut()],
+    ends: withImage(2, "web:2")
+  },
+  ...["OrderedReady", "Parallel"].map((podManagementPolicy) => ({
+    name: `With ${podManagementPolicy}, a rollout waits 30 minReadySeconds for each pod`,
+    given: [set({ podManagementPolicy }), after(8_000, edit({ minReadySeconds: 30 }))],
+    when: [after(32_000, rollOut())],
+    timeline: [
+      ...throughout(createdBefore(hasPod("web-0")), { until_ms: 28_000 }),
+      ...sometime(runs("web-0", "web:2"), { until_ms: 50_000 })
+    ],
+    ends: withStatus({ updatedReplicas: 2, availableReplicas: 2 })
+  }))
 ]
-
-const withClaims = (policy: Fields = {}): Fields => ({
-  volumeClaimTemplates: [{ metadata: { name: "data" }, spec: claimSpec }],
-  persistentVolumeClaimRetentionPolicy: policy
-})
-
-const retention = ["Retain", "Delete"].flatMap((whenScaled) =>
-  ["Retain", "Delete"].flatMap((whenDeleted) => {
-    const given = [set(withClaims({ whenScaled, whenDeleted }))]
-    const says = `whenScaled ${whenScaled} and whenDeleted ${whenDeleted}`
-    return [
-      { name: `A StatefulSet with ${says} is scaled down`, given, when: [edit({ replicas: 1 })] },
-      { name: `A StatefulSet with ${says} is deleted`, given, when: [remove(resource, "web")] }
-    ]
-  })
-)
-
-const volumes: ReadonlyArray<Situation> = [
-  ...retention,
-  {
-    name: "A new pod gets its PVC",
-    given: [],
-    when: [set(withClaims())],
-    writes: [{ verb: "create", resource: claims, does: "creates a PVC" } as const],
-    lasts_ms: 10_000,
-    ends: counted(claims, 2)
-  },
-  {
-    name: "A deleted pod keeps its PVC, although whenScaled is Delete",
-    given: [set(withClaims({ whenScaled: "Delete" }))],
-    when: [remove("pods", "web-0")],
-    ends: counted(claims, 2)
-  },
-  {
-    name: "A retained PVC is deleted as the watch expires, and a minute later its pod returns",
-    given: [set({ ...withClaims(), ...parallel }), after(8_000, edit({ replicas: 1 }))],
-    when: [...removeByForce(claims, "data-web-1"), after(relisted_ms, edit({ replicas: 2 }))],
-    faults: [expiredWatch(controllerManager, claims)],
-    ends: counted(claims, 2)
-  },
-  {
-    name: "whenDeleted changes from Delete to Retain",
-    given: [set(withClaims({ whenDeleted: "Delete" }))],
-    when: [edit({ persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain" } })],
-    ends: counted(claims, 0, { metadata: { ownerReferences: [{}] } })
-  }
-].map((situation) => ({ ...situation, cluster: { hasStorage: true } }))
 
 const pairs: ReadonlyArray<Situation> = pairsOf({
   Parallel: parallel,
   "a partition": partitioned(1),
-  minReadySeconds: { minReadySeconds: 3 },
+  minReadySeconds: { minReadySeconds: 30 },
   "a first ordinal of 5": { ordinals: { start: 5 } },
   "no history": { revisionHistoryLimit: 0 }
 }).map(({ fields, says }) => ({
   name: `A StatefulSet with ${says} is scaled during a rollout`,
   given: [set(fields)],
   when: [rollOut(), after(1_000, edit({ replicas: 3 }))],
-  ends: counted("pods", 3)
+  ends: [
+    ...withImage("updateStrategy" in fields ? 2 : 3, "web:2"),
+    ...withStatus({ replicas: 3, availableReplicas: 3 })
+  ]
 }))
 
 const given = [set()]
 
-const revisions = "controllerrevisions"
-const revision = "{{revisions.items.0.metadata.name}}"
-
 /** Kubernetes does not watch revisions for changes, so a scale-up makes it sync. */
 const changesOfRevision: ReadonlyArray<Situation> = Object.entries<Steps>({
-  "is deleted": [remove(revisions, revision)],
-  "loses its owner": [patch(revisions, revision, { metadata: { ownerReferences: null } })]
+  "is deleted": [remove(revisions, firstRevision)],
+  "loses its owner": [patch(revisions, firstRevision, { metadata: { ownerReferences: null } })]
 }).map(([says, steps]) => ({
   name: `The revision ${says}, and a minute later the StatefulSet is scaled up`,
   given,
-  when: [kept("revisions", list(revisions)), ...steps, after(relisted_ms, edit({ replicas: 3 }))],
+  when: [findRevisions, ...steps, after(relisted_ms, edit({ replicas: 3 }))],
   ends: counted(revisions, 1, { metadata: { ownerReferences: [{}] } })
 }))
 
@@ -213,7 +332,7 @@ const watches: ReadonlyArray<Situation> = [
     given: [],
     when: given,
     writes: [creates, reports(resource)],
-    ends: counted("pods", 2)
+    ends: [...podsAt(0, 1), ...creations("pods", 2), ...withStatus({ readyReplicas: 2, currentReplicas: 2 })]
   },
   { name: "A StatefulSet is scaled up", given, when: [edit({ replicas: 3 })], ends: hasPod("web-2") },
   {
@@ -221,35 +340,48 @@ const watches: ReadonlyArray<Situation> = [
     given,
     when: [edit({ replicas: 1 })],
     writes: [deletes],
-    ends: counted("pods", 1)
+    ends: [...podsAt(0), ...withStatus({ replicas: 1 })]
   },
   {
     name: "A StatefulSet's template changes",
     given,
     when: [rollOut()],
     writes: [{ verb: "create", resource: "controllerrevisions", does: "creates a revision" }],
-    ends: withImage(2, "web:2")
+    ends: [
+      ...withImage(2, "web:2"),
+      ...counted(revisions, 2),
+      ...withStatus({ currentReplicas: 2, collisionCount: 0 })
+    ],
+    timeline: never([...runs("web-0", "web:2"), ...runs("web-1", "web:1")])
   },
-  { name: "An orphan with a higher ordinal is added", given, when: [webPod("web-5")], ends: counted("pods", 2) },
+  { name: "An orphan with a higher ordinal is added", given, when: [webPod("web-5")], ends: podsAt(0, 1) },
   {
     name: "An orphan's labels change so that it matches",
     given: [...given, podOf("other", "web-5")],
     when: [relabel("pods", "web-5", labelled("web"))],
-    ends: counted("pods", 2)
+    ends: podsAt(0, 1)
   },
   {
     name: "A pod's labels change so that it no longer matches",
     given,
-    when: [relabel("pods", "web-1", labelled("other"))]
+    when: [relabel("pods", "web-1", labelled("other"))],
+    ends: [...withoutOwner("pods", 1), ...withStatus({ replicas: 1 })]
   },
   {
     name: "A pod is replaced by a namesake without an owner",
     given: [set({ replicas: 1 })],
-    when: [removeNow("pods", "web-0"), { ...webPod("web-0"), mayFail: true }]
+    when: [removeNow("pods", "web-0"), { ...webPod("web-0"), mayFail: true }],
+    ends: [...livePods(1), ...withStatus({ updatedReplicas: 1 })]
   },
   ...changesOfRevision,
-  ...lifeOf({ kind: "StatefulSet", resource, creation: (podSpec) => set({}, podSpec) }),
-  ...addedAndReplaced({ says: "The current revision", given, ...firstOf(revisions, ["data", "revision"]) }),
+  ...lifeOf(statefulSets),
+  ...addedAndReplaced({ says: "The current revision", given, ...firstOf(revisions, ["data", "revision"]) }).map(
+    (situation) => ({
+      ...situation,
+      needsNoWork: true,
+      ends: [...withImage(2, "web:1"), ...withStatus({ updatedReplicas: 2, readyReplicas: 2 })]
+    })
+  ),
   ...addedAndReplaced({
     says: "The PVC of a future pod",
     cluster: { hasStorage: true },
@@ -257,7 +389,7 @@ const watches: ReadonlyArray<Situation> = [
     creation: create(claims, named("data-web-0", { spec: claimSpec })),
     hasFinalizer: true,
     afterwards: [edit({ replicas: 1 })]
-  })
+  }).map((situation) => ({ ...situation, ends: [...claimsOwnedBy(1, "StatefulSet"), ...podsAt(0)] }))
 ]
 
 export const statefulSetSuite: Suite = {
@@ -265,5 +397,13 @@ export const statefulSetSuite: Suite = {
   prefix: "stateful-set",
   process: controllerManager,
   subject: resource,
-  groups: { ordinals, rollouts, volumes, pairs, watches }
+  groups: {
+    ordinals,
+    pods: ownedPodsOf(statefulSets),
+    rollouts,
+    history: historyOf(statefulSets),
+    volumes,
+    pairs,
+    watches
+  }
 }

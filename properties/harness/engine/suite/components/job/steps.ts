@@ -1,6 +1,7 @@
 /** The steps that create a Job, and that end its pods without a kubelet. */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
+  container,
   create,
   type Fields,
   kept,
@@ -10,12 +11,22 @@ import {
   nthPod,
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import { manual, patchStatus, range, running, slowToStop } from "#properties/harness/engine/suite/objects.ts"
+import type { Situation } from "#properties/harness/engine/suite/case.ts"
+import {
+  change,
+  counted,
+  manual,
+  patchStatus,
+  range,
+  running,
+  slowToStop
+} from "#properties/harness/engine/suite/objects.ts"
+import type { Counts } from "#properties/harness/engine/suite/outcomes.ts"
 
-export const never = { restartPolicy: "Never" }
-export const idle = manual(never)
-export const runsOn = running({ kind: "server" }, never)
-export const lingers = { ...slowToStop, ...never }
+const noRestart = { restartPolicy: "Never" }
+export const idle = manual(noRestart)
+export const runsOn = running({ kind: "server" }, noRestart)
+export const lingers = { ...slowToStop, ...noRestart }
 
 export const job = (spec: Fields = {}, podSpec: Fields = idle, metadata: Fields = {}): SessionStep =>
   create(
@@ -31,7 +42,7 @@ export const activePods = kept(
 export const podsOfIndex = (index: number): SessionStep =>
   kept("pods", list("pods", { labelSelector: `${indexKey}=${index}`, fieldSelector: "status.phase=Pending" }))
 
-const exited = (name: string, exitCode: number): Fields => ({
+export const exited = (name: string, exitCode: number): Fields => ({
   name,
   image: "web:1",
   imageID: "",
@@ -49,3 +60,31 @@ export const ending = (exitCode: number, count = 1): Steps => [
   ...range(count).map((index) => exit(exitCode, index))
 ]
 export const indexEnding = (index: number, exitCode: number): Steps => [podsOfIndex(index), exit(exitCode)]
+
+export const withCondition = (type: string, reason?: string): Counts =>
+  counted("jobs", 1, { status: { conditions: [{ type, status: "True", ...(reason && { reason }) }] } })
+export const withStatus = (status: Fields): Counts => counted("jobs", 1, { status })
+export const complete = withCondition("Complete")
+export const three = { completions: 3, parallelism: 3 }
+export const indexed = { ...three, completionMode: "Indexed" }
+
+export const onCodes = (action: string, operator: string, rest: Fields = {}): Fields => ({
+  action,
+  onExitCodes: { operator, values: [1, 42], ...rest }
+})
+export const policyOf = (...rules: ReadonlyArray<Fields>): Fields => ({ podFailurePolicy: { rules } })
+export const onDisruption = (action: string): Fields => ({ action, onPodConditions: [{ type: "DisruptionTarget" }] })
+export const ruled = (name: string, policy: Fields, when: Steps, ends: Counts): Situation => ({
+  name,
+  given: [job(policy)],
+  when,
+  ends
+})
+
+export const editJob = (spec: Fields): SessionStep => change("jobs", "work", spec)
+export const trackingFinalizer = "batch.kubernetes.io/job-tracking"
+export const tracked = (count: number): Counts =>
+  counted("pods", count, { metadata: { finalizers: [trackingFinalizer] } })
+export const withInit = (spec: Fields): Fields => ({ ...spec, initContainers: [container({ name: "init" })] })
+
+export const ownSelector = { manualSelector: true, selector: { matchLabels: labelled("work") } }

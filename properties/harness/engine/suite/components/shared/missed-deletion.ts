@@ -29,6 +29,7 @@ export const missedDeletion = ({ dependents, given, name, resource, says }: Owne
     ],
     faults: [expiredWatch(controllerManager, resource)],
     lasts_ms: 30_000,
+    needsNoWork: true,
     ends: dependents.flatMap((dependent) => counted(dependent.split(".")[0]!, 0))
   }
 }

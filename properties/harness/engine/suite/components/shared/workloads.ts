@@ -4,28 +4,19 @@ import {
   after,
   create,
   type Fields,
-  held,
-  nthPod,
+  kept,
+  named,
+  ownerReference,
   patch,
   podsOf,
   remove,
+  type Steps,
   strategic,
   workload
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { EndState, Situation, Write } from "#properties/harness/engine/suite/case.ts"
-import { missedDeletion } from "#properties/harness/engine/suite/components/shared/missed-deletion.ts"
-import {
-  change,
-  controllerManager,
-  counted,
-  disown,
-  gated,
-  podOf,
-  removeNow,
-  setReady,
-  slowToStop
-} from "#properties/harness/engine/suite/objects.ts"
-import { expiredWatch, heldWatch } from "#properties/harness/engine/suite/watch-faults.ts"
+import type { Write } from "#properties/harness/engine/suite/case.ts"
+import { counted, podOf } from "#properties/harness/engine/suite/objects.ts"
+import { type Counts, createdSince, withDeleted } from "#properties/harness/engine/suite/outcomes.ts"
 
 export const webPod = (name: string, spec?: Fields, metadata?: Fields): SessionStep =>
   podOf("web", name, spec, metadata)
@@ -37,7 +28,7 @@ export const createWorkload = (resource: string, spec: Fields = {}, podSpec?: Fi
 export const setImage = (resource: string, image: string): SessionStep =>
   patch(resource, "web", { spec: { template: { spec: { containers: [{ name: "main", image }] } } } }, strategic)
 
-export const withImage = (count: number, image: string): ReadonlyArray<EndState> =>
+export const withImage = (count: number, image: string): Counts =>
   counted("pods", count, { spec: { containers: [{ image }] } })
 
 /** An image that no registry has, so that its pods never become ready. */
@@ -55,71 +46,47 @@ export interface Workload {
   /** "ReplicaSet". */
   readonly kind: string
   readonly resource: string
-  readonly creation: (podSpec?: Fields) => SessionStep
+  /** It asks for two pods. */
+  readonly creation: (podSpec?: Fields, spec?: Fields) => SessionStep
 }
 
-/** A controller that keeps its expectations by name would wait for the pods of the first workload. */
-export const earlyNamesakesOf = ({ creation, kind, resource }: Workload): ReadonlyArray<Situation> => {
-  const name = `A ${kind} is replaced by a namesake before the watch shows its pods`
-  const when = [creation(), after(2_000, remove(resource, "web", { propagationPolicy: "Background" })), creation()]
-  const latePods = heldWatch(controllerManager, "pods", 10_000)
-  const lostEvents = { ...expiredWatch(controllerManager, resource), at_ms: 1_500 }
-  return [
-    { name, given: [], when, faults: [latePods] },
-    { name: `${name}, and its own watch expires`, given: [], when, faults: [latePods, lostEvents] }
-  ]
-}
+/** Pods that have a controller, and have neither ended nor begun to terminate. */
+export const livePods = (count: number): Counts =>
+  counted("pods", count, {
+    metadata: { deletionTimestamp: null, ownerReferences: [{ controller: true }] },
+    status: { phase: { $oneOf: ["Pending", "Running"] } }
+  })
 
-/** The changes of the workload itself and of its pods, which every workload controller watches. */
-export const lifeOf = ({ creation, kind, resource }: Workload): ReadonlyArray<Situation> => {
-  const given = [creation()]
-  const readyFirst = [creation(gated()), after(4_000, webPods), setReady(nthPod(0), true)]
-  return [
-    ...["Background", "Foreground", "Orphan"].map((propagationPolicy) => ({
-      name: `A ${kind} is deleted with the policy ${propagationPolicy}`,
-      given,
-      when: [remove(resource, "web", { propagationPolicy })]
-    })),
-    {
-      name: `A ${kind} is replaced by a namesake`,
-      given,
-      when: [remove(resource, "web", { propagationPolicy: "Background" }), creation()]
-    },
-    {
-      name: `A ${kind} is replaced by a namesake that adopts what it left`,
-      given: [...given, after(4_000, remove(resource, "web", { propagationPolicy: "Orphan" }))],
-      when: [after(4_000, creation())]
-    },
-    missedDeletion({
-      says: `A ${kind}`,
-      resource,
-      name: "web",
-      given,
-      dependents: ["pods", "replicasets.apps", "controllerrevisions.apps"]
-    }),
-    {
-      name: `A ${kind} that is being deleted loses a pod`,
-      given: [
-        ...given,
-        patch(resource, "web", { metadata: held }),
-        after(4_000, remove(resource, "web", { propagationPolicy: "Background" }))
-      ],
-      when: [after(4_000, webPods), removeNow("pods", nthPod(0))]
-    },
-    { name: "A pod is deleted gracefully", given: [creation(slowToStop)], when: [webPods, remove("pods", nthPod(0))] },
-    { name: "A pod is deleted at once", given, when: [webPods, removeNow("pods", nthPod(0))] },
-    {
-      name: "A pod loses its owner reference and its labels in one update",
-      given,
-      when: [webPods, disown("pods", nthPod(0))]
-    },
-    { name: "A pod becomes ready", given: [creation(gated())], when: [webPods, setReady(nthPod(0), true)] },
-    { name: "A pod stops being ready", given: readyFirst, when: [after(4_000, setReady(nthPod(0), false))] },
-    {
-      name: "A pod fails",
-      given,
-      when: [webPods, change("pods", nthPod(0), { activeDeadlineSeconds: 1 })],
-      lasts_ms: 10_000
-    }
-  ]
-}
+export const withoutOwner = (resource: string, count: number): Counts =>
+  counted(resource, count, { metadata: { ownerReferences: null } })
+
+export const hasPod = (name: string): Counts => counted("pods", 1, { metadata: { name, deletionTimestamp: null } })
+
+/** Counts what was created since the change, even if it is gone again. */
+export const creations = (resource: string, count: number, having?: object): Counts =>
+  withDeleted(createdSince(counted(resource, count, having)))
+
+export const reportsReady = ({ kind, resource }: Workload, count: number): Counts =>
+  counted(resource, 1, { status: { [kind === "DaemonSet" ? "numberReady" : "readyReplicas"]: count } })
+
+export const annotate = (resource: string, name: string, annotations: Fields): SessionStep =>
+  patch(resource, name, { metadata: { annotations } })
+
+/** It asks for no work, but makes the controller sync the object without waiting for a back-off. */
+export const touch = (resource: string, name = "web"): SessionStep =>
+  annotate(resource, name, { "plimsoll.test/touched": "true" })
+
+export const quotaOf = (hard: Fields): SessionStep => create("resourcequotas", named("quota", { spec: { hard } }))
+
+export const refused_ms = 120_000
+
+/** Ends two minutes of refusals. The back-off may have grown to 1,000 s by then, so the object is touched too. */
+export const liftQuota = (resource: string, name = "web"): Steps => [
+  after(refused_ms, remove("resourcequotas", "quota")),
+  after(2_000, touch(resource, name))
+]
+
+export const otherOwner = kept("owner", create("configmaps", named("owner")))
+export const controlledByOther = { ownerReferences: [ownerReference("owner", { controller: true })] }
+
+export const terminalPhases = ["Succeeded", "Failed"] as const
