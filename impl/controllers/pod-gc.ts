@@ -1,7 +1,7 @@
 /**
  * pod-gc: force-deletes pods that no other component will remove. Spec: model/controllers/pod-gc.ts.
- * Deviates: The pod garbage collector ignores the out-of-service taint. Terminated pods are deleted one by one, not
- * concurrently. A pod is marked Failed only if it is unchanged since it was observed; Kubernetes checks only its UID.
+ * Deviates: The pod garbage collector deletes pods one by one, not concurrently. A pod is marked Failed only if it is
+ * unchanged since it was observed; Kubernetes checks only its UID.
  */
 import { Effect } from "effect"
 import { inSync } from "#impl/client/current-sync.ts"
@@ -19,6 +19,7 @@ import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { isOver } from "#model/objects/pod/phase.ts"
 import type { charts } from "#model/controllers/pod-gc.ts"
 import { millisOf, timeOf } from "#model/objects/time.ts"
+import { outOfService } from "#model/objects/volume-constants.ts"
 
 export interface Config {
   readonly terminatedPods_max?: number
@@ -38,6 +39,10 @@ type Reason = Extract<EventOf<"podGc">, { readonly type: "podGc.chosen" }>["reas
 
 const isUnscheduledTerminating = (pod: Pod): boolean =>
   pod.metadata.deletionTimestamp !== undefined && (pod.spec.nodeName ?? "") === ""
+
+const isOutOfService = ({ spec, status }: Node): boolean =>
+  spec.taints?.some(({ key }) => key === outOfService) === true &&
+  status.conditions?.find(({ type }) => type === "Ready")?.status !== "True"
 
 /** Indexes that informer events keep up to date, so that an idle pass does not scan all pods. */
 class PodIndexes {
@@ -116,16 +121,27 @@ class Collector {
     const unscheduled = Array.from(this.#indexes.unscheduledTerminating.values())
     const suspects = this.#suspects()
     const surplus = surplusOf(this.#indexes.terminated, this.#terminated_max)
-    if (unscheduled.length + suspects.size + surplus.length === 0) return
+    const stranded = this.#stranded()
+    if (unscheduled.length + stranded.length + suspects.size + surplus.length === 0) return
     const pass = this.#on.informers.syncOf("pod_gc:", ["nodes", "pods"])
     const collect = (pod: Pod, reason: Reason): Effect.Effect<void> =>
       inSync({ ...pass, key: pass.key + keyOf(pod) }, this.#collect(pod, reason))
     for (const pod of surplus) yield* collect(pod, "terminated")
+    for (const pod of stranded) yield* collect(pod, "outOfService")
     const orphans: Array<Pod> = []
     for (const [name, pods] of suspects) if (yield* inSync(pass, this.#isMissing(name))) orphans.push(...pods)
     for (const pod of orphans) yield* collect(pod, "orphaned")
     for (const pod of unscheduled) yield* collect(pod, "unscheduledTerminating")
   })
+
+  /** The terminating pods of the nodes that an administrator has declared out of service. */
+  #stranded(): ReadonlyArray<Pod> {
+    return Array.from(this.#indexes.podsByNode.keys()).flatMap((name) => {
+      const node = this.#nodes.get(name)
+      if (node === undefined || !isOutOfService(node)) return []
+      return this.#podsOf(name).filter(({ metadata }) => metadata.deletionTimestamp !== undefined)
+    })
+  }
 
   /** The nodes that were missing for the whole quarantine, with their pods. A live GET then confirms each one. */
   #suspects(): ReadonlyMap<string, ReadonlyArray<Pod>> {

@@ -68,9 +68,9 @@ const node = setup({
 })
 
 type Chosen = Extract<Judged<EventOf<"podGc">>, { readonly type: "podGc.chosen" }>
-/** A pod collected as terminated is terminal; an orphaned pod has a node; an unscheduled one has none. */
+/** A pod collected as terminated is terminal; of the others, only an unscheduled one has no node. */
 const hasItsReason = (event: Chosen): boolean => event.reason === "terminated" ? isTerminal(event.phase)
-  : (event.reason === "orphaned") === (event.node !== "")
+  : (event.reason === "unscheduledTerminating") === (event.node === "")
 
 const chosen = {
   "podGc.chosen": [{ guard: "isLive", target: "toBeMarked" }, { guard: "isTerminal", target: "toBeDeleted" }]
@@ -94,7 +94,7 @@ const pod = setup({
   meta: {
     terms: {
       "the reason fits": `If event.reason is "terminated", event.phase is "Succeeded" or "Failed". Otherwise event.node
-        is not empty exactly if event.reason is "orphaned".`
+        is empty exactly if event.reason is "unscheduledTerminating".`
     }
   },
   initial: "kept",

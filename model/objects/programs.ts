@@ -8,7 +8,7 @@
  *
  *   --memory-mib=N     uses N MiB of memory
  *   --leaks-mib=N      uses N MiB more every minute
- *   --fails=N          exits with 1 in its first N attempts
+ *   --fails=N          exits with 1 in its first N attempts; a crasher is a server after them
  *   --write-ms=N       writes to each mounted volume at its start, and then every N ms
  *   --port=N           listens on this port; may be repeated (default for a server or a stubborn one: 8080)
  *   --ready-ms=N       responds with 503 for the first N ms, but with 200 to /livez
@@ -126,7 +126,9 @@ export const programOf = ({ image = "", args = [] }: Said): Program | undefined 
 /** The program's behaviour in attempt number `attempt`, counted from 0. */
 export const inRun = (program: Program, attempt: number): Program => {
   const { fails, ...rest } = program
-  return fails === undefined ? program : attempt < fails ? { ...rest, exitCode: 1 } : rest
+  if (fails === undefined) return program
+  if (attempt < fails) return { ...rest, exitCode: 1 }
+  return rest.kind === "crasher" ? { ...rest, kind: "server" } : rest
 }
 
 /** The program's memory use at that age, in bytes. */

@@ -12,6 +12,7 @@ import { withAnnotations, withClaimRef } from "#impl/controller/volume-matching.
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { annotationOf, bindCompleted, boundByController } from "#model/objects/volume-constants.ts"
+import { canonical } from "#model/objects/quantity.ts"
 
 export const bind = (
   sync: Sync<"persistentvolumeclaims">, claim: PersistentVolumeClaim, volume: PersistentVolume, { client }: Services
@@ -37,7 +38,10 @@ export const bind = (
     client.update("persistentvolumeclaims",
       withAnnotations({ ...claim, spec: { ...claim.spec, volumeName } }, annotations)))
   if (boundClaim.status.phase !== "Bound") {
-    const { accessModes, capacity } = volume.spec
+    const { accessModes } = volume.spec
+    // The file system of a resized volume has yet to grow.
+    const storage = canonical(annotationOf(volume, "volume.alpha.kubernetes.io/pre-resize-capacity") ?? "")
+    const capacity = storage === undefined ? volume.spec.capacity : { storage }
     yield* sync.put({ ...boundClaim.status, phase: "Bound", accessModes, capacity }, boundClaim)
   }
   return undefined

@@ -13,7 +13,7 @@ export const PodGcEvent = [
   // Chart "pod-gc.pod", entity: pod uid.
   /** `phase` is that in the informer cache. A pod that is not terminal is marked Failed before it is deleted. */
   Schema.Struct({ type: Schema.tag("podGc.chosen"), pod: Schema.String, node: Schema.String, phase: Schema.String,
-    reason: Schema.Literals(["terminated", "orphaned", "unscheduledTerminating"]) }),
+    reason: Schema.Literals(["terminated", "orphaned", "unscheduledTerminating", "outOfService"]) }),
   /** The pod's phase was set to Failed. */
   Schema.Struct({ type: Schema.tag("podGc.markedFailed") }),
   /** The pod was deleted with a grace period of 0. */
