@@ -171,3 +171,22 @@ it("a slice's namesake is known to stop its controller only after a new list", (
   expect(after(held(slices))).toBe("relabelled-slice")
   expect(after(external())).toContain("192.0.2.1")
 })
+
+it("a slice blocks its Service only while it is terminating", () => {
+  const service = objectOf("Service", "web", { spec: { clusterIP: "10.0.0.1", selector: {} } })
+  const labels = {
+    "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io",
+    "kubernetes.io/service-name": "web"
+  }
+  const slice = objectOf(
+    "EndpointSlice",
+    "web-1",
+    {},
+    { ...ownedBy("Service", "web"), labels, deletionTimestamp: "2026-01-01T00:00:00Z" }
+  )
+  const withSlice = () => external().put(0, "services", service).put(0, "endpointslices", slice)
+  expect(withSlice().check("endpoint-slice.converges")).toBe("terminating-slice-awaited")
+  expect(withSlice().drop(90_000, "endpointslices", slice).check("endpoint-slice.converges")).toContain(
+    "no EndpointSlice"
+  )
+})
