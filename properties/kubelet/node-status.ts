@@ -93,10 +93,12 @@ const isTooOften = (before: Node, after: Node, first: Node | undefined): boolean
 }
 
 const reportsItsNode = always({
-  id: "kubelet.node-status-correct", isOurs: true,
+  id: "kubelet.node-status-correct", isOurs: true, needs: ["processes"],
   says: "a Node's status has valid system info, addresses and timestamps, and Kubernetes' reasons and messages",
   releasedBy: ["nodes/status"],
   each: "nodes",
+  // A user writes the status of a Node that has never had a kubelet.
+  while: ({ metadata }, { history }) => history.processes.get(`kubelet/${metadata.name}`) !== undefined,
   check: (node, { at_ms, entity, history: { epoch_ms, faultFree, views }, now, previous }) => {
     if (!isDescribed(node, views.isExternal("kubelet"))) {
       return `has wrong system info, resources or addresses: ${JSON.stringify(node.status)}`
