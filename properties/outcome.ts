@@ -27,6 +27,7 @@ const endStateMonitor: Eventually["make"] = (_history, _giveUp, countExemption) 
     holds: () => {
       const unmet = claims.unmetAtEnd()
       for (const claim of unmet) {
+        if (claims.aborted.has(claim.id)) continue
         if (claim.knownDefect === undefined) return violationOf(claim)
         countExemption?.({ name: claim.knownDefect })
       }
@@ -42,6 +43,7 @@ const timelineMonitor: Always["make"] = (_history, _giveUp, countExemption) => {
     // A monitor reports one violation for each event, so the others wait for the next events.
     while (claims.violated.length > 0) {
       const claim = claims.violated.shift()!
+      if (claims.aborted.has(claim.id)) continue
       if (claim.knownDefect === undefined) return violationOf(claim)
       countExemption?.({ name: claim.knownDefect })
     }

@@ -22,7 +22,7 @@ it.each([
 })
 
 /** The case's change is at 1 s. Its only pod exists from 10 s to 20 s after that. */
-const checked = (outcome, topic = "default") => {
+const checked = (outcome, topic = "default", result = "ok") => {
   const commits = new Commits()
   const pod = podOf("p", "u")
   const operation = {
@@ -35,6 +35,7 @@ const checked = (outcome, topic = "default") => {
   const [broken = monitors.firstViolationAtQuiescence(60_000)] = monitors.onEvent(
     lined([
       [0, "user/0", { type: "operation.invoked", operation }],
+      [1_000, "user/0", { type: "operation.completed", operation, outcome: result }],
       commits.put(11_000, "pods", pod),
       commits.drop(21_000, "pods", pod),
       [60_000, "harness", { type: "phase.began", phase: "healed", frozen: [] }]
@@ -82,4 +83,9 @@ it("a known defect exempts only the claim that names it, and is counted", () => 
     cases: { "case.end-state-reached": { exempted: { "a-defect": 1 } } }
   })
   expect(checked({ ends: [...known, ...one] }).id).toBe("case.end-state-reached")
+})
+
+it("a program is not blamed for the outcome of a case whose own request has failed", () => {
+  const ids = ["ok", "NotFound"].map((result) => checked({ ends: one }, "default", result).id)
+  expect(ids).toEqual(["case.end-state-reached", undefined])
 })

@@ -3,12 +3,14 @@ import type { Line } from "#model/events.ts"
 import type { CaseOutcome, Count, TimedClaim } from "#model/events/operations/outcomes.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { isChange } from "#properties/framework/history.ts"
+import { attachmentFacts } from "#properties/outcome/attachments.ts"
+import { cloudFacts } from "#properties/outcome/cloud.ts"
 import { containerFacts } from "#properties/outcome/containers.ts"
 import { countText, foundText, isTrue, type PlayedCase } from "#properties/outcome/counts.ts"
 import { Facts, type FactSource } from "#properties/outcome/facts.ts"
 import { trafficFacts } from "#properties/outcome/traffic.ts"
 
-export const factSources: ReadonlyArray<FactSource> = [containerFacts, trafficFacts]
+export const factSources: ReadonlyArray<FactSource> = [attachmentFacts, cloudFacts, containerFacts, trafficFacts]
 
 export interface UnmetClaim {
   /** The id of the case. */
@@ -33,9 +35,11 @@ export const timedClaimText = ({ counts, from_ms, holds, until_ms }: TimedClaim)
 }
 
 export class OutcomeClaims {
-  static readonly hears = ["object.", "operation.invoked", "phase.began", ...factSources.flatMap(({ hears }) => hears)]
+  static readonly hears = ["object.", "operation.", "phase.began", ...factSources.flatMap(({ hears }) => hears)]
   /** The timed claims that the events so far have violated, in order. */
   readonly violated: Array<UnmetClaim> = []
+  /** The ids of the cases in which a request of the case itself has failed. Their outcomes say nothing. */
+  readonly aborted = new Set<string>()
   readonly facts = new Facts()
   readonly #ends = new Map<PlayedCase, ReadonlyArray<Count>>()
   readonly #open = new Set<OpenClaim>()
@@ -50,6 +54,9 @@ export class OutcomeClaims {
     if (event.type === "operation.invoked" && event.operation.type === "api.session") {
       const { outcome, topic } = event.operation
       if (outcome !== undefined) this.#addCase(topic, outcome)
+    }
+    if (event.type === "operation.completed" && event.operation.type === "api.session" && event.outcome !== "ok") {
+      this.aborted.add(event.operation.topic)
     }
     this.#noteFacts(line)
     const { changed } = this.facts
@@ -106,7 +113,10 @@ export class OutcomeClaims {
       const isDeleted = event.type === "object.deleted"
       if (isDeleted && this.cases === 0) this.facts.forget(event.resource, object.metadata.uid)
       else this.facts.put(event.resource, object.metadata.uid, object, isDeleted)
-    } else if (this.cases > 0) for (const source of factSources) source.onEvent(line, this.facts)
+    }
+    for (const source of factSources) {
+      if (this.cases > 0 || source.keepsOnlyPresent === true) source.onEvent(line, this.facts)
+    }
   }
 
   #evaluate(open: OpenClaim, at_ms: number): void {

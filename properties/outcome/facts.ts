@@ -16,6 +16,8 @@ export interface FactSource {
   readonly resources: ReadonlyArray<string>
   /** The prefixes of the event types that it reads. */
   readonly hears: ReadonlyArray<string>
+  /** True if it forgets what is deleted. It then also reads the events before the run's first case. */
+  readonly keepsOnlyPresent?: boolean
   readonly onEvent: (line: Line, facts: Facts) => void
 }
 
@@ -40,5 +42,6 @@ export class Facts {
 
   forget(resource: string, key: string): void {
     this.#byResource.get(resource)?.delete(key)
+    this.changed.add(resource)
   }
 }

@@ -19,6 +19,14 @@ const structs: ReadonlyMap<string, Struct> = new Map(
 const enumOf = ({ schema }: Field): ReadonlyArray<unknown> =>
   ((schema.items ?? schema) as { readonly enum?: ReadonlyArray<unknown> }).enum ?? []
 
+/** The API server of a default cluster with IPv4 refuses these values. */
+const refused = [
+  "ServiceSpec.ipFamilies=",
+  "ServiceSpec.ipFamilies=IPv6",
+  "Toleration.operator=Gt",
+  "Toleration.operator=Lt"
+]
+
 /** Names such as "PodSpec.restartPolicy", "PodSpec.restartPolicy=Never" and "annotation KEY". */
 function* requiredIn(struct: Struct, isActedOn: (row: Row | undefined) => boolean): Generator<string> {
   for (const [key, row] of Object.entries(struct.annotations)) if (isActedOn(row)) yield `annotation ${key}`
@@ -43,7 +51,7 @@ export class PlayedFields {
     const isActedOn = (row: Row | undefined): boolean =>
       row?.by.map(checkedWith).includes(specifiedName(component)) === true
     const required = new Set([...structs.values()].flatMap((struct) => [...requiredIn(struct, isActedOn)]))
-    return [...required].filter((name) => !this.#names.has(name))
+    return [...required].filter((name) => !this.#names.has(name) && !refused.includes(name))
   }
 
   #visit(struct: Struct, parent: Fields): void {

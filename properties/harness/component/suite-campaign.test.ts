@@ -31,7 +31,7 @@ const playSuite = async (cases, play, flags = {}) => {
     flags,
     cast: { replaced: "endpointslice-controller", clock: "real" },
     suite: { cases },
-    seed: 1,
+    seed: flags.seed ?? 1,
     shard: { index: 1, count: 1 },
     selected: new Set(["broken"]),
     optional: new Map(),
@@ -124,4 +124,14 @@ it("runs go side by side, or take turns if a second process cannot start", async
 
 it("a program that never starts is bad input", async () => {
   await expect(playSuite(apart, () => Promise.reject(new BadInput({ message: "no" })))).rejects.toThrow(BadInput)
+})
+
+it("the suite plays the same inputs for every seed", async () => {
+  const inputs = []
+  const play = async ({ source }) => {
+    inputs.push(source)
+    return held
+  }
+  for (const seed of [2, 3]) await playSuite(together, play, { seed })
+  expect(inputs).toEqual([inputs[0], inputs[0]])
 })

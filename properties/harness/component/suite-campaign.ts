@@ -17,6 +17,8 @@ import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
 import { Stalled } from "#properties/harness/external/virtual-time/stall.ts"
 import { externalStart_ms } from "#properties/framework/history/bounds.ts"
 
+/** A suite is a fixed test, so --seed changes only the runs after it, which also vary its cases. */
+const suiteSeed = 1
 /** ASSUMED: a run in real time mostly waits, but each has a process of the program. */
 const realTimeWidth = 24
 /** A run is repeated this often if the host stalled during it. */
@@ -111,7 +113,7 @@ export class SuiteCampaign {
   /** A run in real time cannot be repeated, so it needs a trace in case it fails. */
   #taskOf({ cases, name }: Turn): Task {
     const { cast, flags, seed } = this.#plan
-    const source = inputOf(cases, seed, this.#delay_ms)
+    const source = inputOf(cases, suiteSeed, this.#delay_ms)
     if (cast.clock === "virtual") return { source, selfCheck: flags.selfCheck }
     const { log, trace } = this.#context.out.pathsFor(`${cast.replaced}-${seed}-suite-${name.replaceAll(".", "-")}`)
     return { source, trace: { path: trace, log, why: `the suite of plimsoll check --without ${cast.replaced}` } }

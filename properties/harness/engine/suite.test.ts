@@ -17,6 +17,10 @@ it("each case has an id of its own, with which no other id begins", () => {
   expect(ids.filter((id, index) => ids[index + 1]?.startsWith(id))).toEqual([])
 })
 
+it("each case states its end", () => {
+  expect(all.filter(({ ends = [] }) => ends.length === 0).map(({ name }) => name)).toEqual([])
+})
+
 it("each released id selects a case", () => {
   const released = readFileSync("traces/fixtures/releases/7246c98d/case-ids.txt", "utf8").trim().split(/\s/)
   const ids = new Set(all.map(({ id }) => id))

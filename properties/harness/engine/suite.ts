@@ -1,12 +1,7 @@
 /** The conformance suites: for each component, a fixed list of small cases. */
-import { createHash } from "node:crypto"
 import { componentsIn, partsOf, type Replaced } from "#model/events/replaceable.ts"
 import type { Case, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
-import {
-  garbageCollectorSuite,
-  namespaceSuite,
-  podCollectorSuite
-} from "#properties/harness/engine/suite/components/cleanup.ts"
+import { garbageCollectorSuite, namespaceSuite } from "#properties/harness/engine/suite/components/cleanup.ts"
 import { cloudSuite } from "#properties/harness/engine/suite/components/cloud.ts"
 import { cronJobSuite } from "#properties/harness/engine/suite/components/cron-job.ts"
 import { daemonSetSuite } from "#properties/harness/engine/suite/components/daemon-set.ts"
@@ -15,7 +10,11 @@ import { endpointSliceSuite } from "#properties/harness/engine/suite/components/
 import { jobSuite } from "#properties/harness/engine/suite/components/job.ts"
 import { kubeProxySuite } from "#properties/harness/engine/suite/components/kube-proxy.ts"
 import { kubeletSuite } from "#properties/harness/engine/suite/components/kubelet.ts"
-import { autoscalerSuite, disruptionSuite, quotaSuite } from "#properties/harness/engine/suite/components/limits.ts"
+import { autoscalerSuite } from "#properties/harness/engine/suite/components/autoscaler.ts"
+import { disruptionSuite } from "#properties/harness/engine/suite/components/disruption.ts"
+import { endpointsSuite } from "#properties/harness/engine/suite/components/endpoints.ts"
+import { podCollectorSuite } from "#properties/harness/engine/suite/components/pod-gc.ts"
+import { quotaSuite } from "#properties/harness/engine/suite/components/resource-quota.ts"
 import { mirroringSuite } from "#properties/harness/engine/suite/components/mirroring.ts"
 import { nodeLifecycleSuite } from "#properties/harness/engine/suite/components/node-lifecycle.ts"
 import { replicaSetSuite, replicationControllerSuite } from "#properties/harness/engine/suite/components/replica-set.ts"
@@ -24,13 +23,14 @@ import { serviceAccountSuite } from "#properties/harness/engine/suite/components
 import { statefulSetSuite } from "#properties/harness/engine/suite/components/stateful-set.ts"
 import {
   attachDetachSuite,
-  binderSuite,
   ephemeralVolumeSuite,
   protectionSuite
 } from "#properties/harness/engine/suite/components/storage.ts"
 import { ttlSuite } from "#properties/harness/engine/suite/components/ttl.ts"
+import { binderSuite } from "#properties/harness/engine/suite/components/storage/binder.ts"
 import { derivedCases } from "#properties/harness/engine/suite/families.ts"
 import { changeOf_ms } from "#properties/harness/engine/suite/input.ts"
+import { idOf } from "#properties/harness/engine/suite/ids.ts"
 
 export const suites: ReadonlyArray<Suite> = [
   endpointSliceSuite,
@@ -58,18 +58,17 @@ export const suites: ReadonlyArray<Suite> = [
   binderSuite,
   attachDetachSuite,
   protectionSuite,
-  ephemeralVolumeSuite
+  ephemeralVolumeSuite,
+  endpointsSuite
 ]
 
 /** ASSUMED: the pods of `given` are ready, and the component has reacted to that. */
 const usualSettle_ms = 8_000
-const hashLength = 6
 
 const caseOf = (suite: Suite, situation: Situation, { feature, group }: Pick<Case, "feature" | "group">): Case => {
-  const hash = createHash("sha256").update(situation.name).digest("hex").slice(0, hashLength)
   return {
     ...situation,
-    id: `${suite.prefix}-${hash}`,
+    id: idOf(suite.prefix, situation.name),
     component: suite.component,
     group,
     feature,

@@ -4,14 +4,18 @@ import { casesIn, suites } from "#properties/harness/engine/suite.ts"
 import { isSampled } from "#properties/harness/dev/strength/suites/generic-defects.ts"
 import { countingOccasions } from "#properties/harness/engine/bugs/generic-defects.ts"
 import { missingChanges } from "#properties/testing/watched-changes.ts"
+import { casesThatCannotFail } from "#properties/harness/dev/strength/suites/stopped.ts"
+import { PlayedFields } from "#properties/testing/played-fields.ts"
 
-it.each(suites)("the simulated $component passes its suite, which changes each kind that it watches", (suite) => {
+it.each(suites)("the simulated $component passes its suite, which has its fields and its watches", (suite) => {
+  const fields = new PlayedFields()
   const problems = []
   const occasions = new Map()
   let passed = 0
   for (const [one, result] of playCases(casesIn(suite), 1, {
     ...checksFromOutside(suite.component),
-    parts: countingOccasions(suite.component, occasions)
+    parts: countingOccasions(suite.component, occasions),
+    listen: fields.listen
   })) {
     // A write without a precondition cannot meet a conflict.
     const cannotApply = result.status === "skipped" && one.faults?.[0].outcome === "conflict" && !result.isOpen
@@ -24,5 +28,17 @@ it.each(suites)("the simulated $component passes its suite, which changes each k
   }
   expect(watched.size).toBeGreaterThan(0)
   expect(problems).toEqual([])
+  expect(fields.missingFor(suite.component)).toEqual([])
   expect(passed).toBeGreaterThan(5)
+})
+
+it.each(suites)("each case that needs work fails by its outcome if $component stops at the change", (suite) => {
+  expect(casesThatCannotFail(suite, casesIn(suite)).map(({ name }) => name)).toEqual([])
+})
+
+it("an outcome that needs no work of the component, and a field in no case, are noticed", () => {
+  const [suite] = suites
+  const weak = { ...casesIn(suite)[0], ends: [{ resource: "services", count: 1 }] }
+  expect(casesThatCannotFail(suite, [weak])).toHaveLength(1)
+  expect(new PlayedFields().missingFor(suite.component)).toContain("ServicePort.protocol=SCTP")
 })

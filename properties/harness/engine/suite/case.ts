@@ -29,6 +29,9 @@ export interface Write {
   readonly name?: string
 }
 
+/** The groups of the derived cases. */
+export type Family = "failed-writes" | "long-failures" | "restarts" | "stale-caches" | "expired-watches" | "at-rest"
+
 /** What the author of a suite writes. */
 export interface Situation {
   readonly name: string
@@ -53,6 +56,11 @@ export interface Situation {
   readonly ends?: ReadonlyArray<EndState>
   /** What must and must not have happened by when. */
   readonly timeline?: ReadonlyArray<TimedClaim>
+  /**
+   * The known defects for which Kubernetes misses the end state in some derived cases. Here a write that fails for
+   * seconds counts among the long failures.
+   */
+  readonly defects?: Readonly<Partial<Record<Family, string>>>
   /** True if a correct implementation may do nothing after the change. The outcome says what it must not do. */
   readonly needsNoWork?: boolean
 }

@@ -3,12 +3,13 @@ import { patch, type Steps } from "#properties/harness/engine/generators/session
 import {
   type CaseFault,
   caseId,
+  type Family,
   type Situation,
   type Suite,
   type Write
 } from "#properties/harness/engine/suite/case.ts"
 import { held_ms, heldWatch, lead_ms, missedByWatch } from "#properties/harness/engine/suite/watch-faults.ts"
-import { withoutDeadlines } from "#properties/harness/engine/suite/outcomes.ts"
+import { unlessDefect, withoutDeadlines } from "#properties/harness/engine/suite/outcomes.ts"
 
 const touchedAfter_ms = 2_000
 /** ASSUMED: the write has been committed, and a sync has not sent many more. */
@@ -68,8 +69,6 @@ const withSecondSync = (suite: Suite, situation: Situation): Situation | undefin
   return when === undefined ? { ...situation, given: [...given, step] } : { ...situation, when: [...when, step] }
 }
 
-/** The groups of the derived cases. */
-type Family = "failed-writes" | "long-failures" | "restarts" | "stale-caches" | "expired-watches" | "at-rest"
 type Derived = Situation & { readonly family: Family }
 
 const casesOfWrite = (suite: Suite, situation: Situation, write: Write): ReadonlyArray<Derived> => {
@@ -132,6 +131,17 @@ const atRest = (situation: Situation): ReadonlyArray<Derived> => {
   return [{ ...situation, family: "at-rest", name, lasts_ms: lasts_ms + rest_ms }]
 }
 
+export const withOutcomeUnderFault = (derived: Derived): Derived => {
+  const { defects, ends = [], family, faults = [], timeline = [] } = derived
+  const failsRepeatedly = faults.some((fault) => fault.type === "request.fail" && fault.duration_ms !== 0)
+  const defect = defects?.[failsRepeatedly ? "long-failures" : family]
+  return {
+    ...derived,
+    timeline: withoutDeadlines(timeline),
+    ends: defect === undefined ? ends : unlessDefect(defect, ends)
+  }
+}
+
 /** Only the situations of the group "watches" are missed by a watch, or by a process that is down. */
 export const derivedCases = (suite: Suite): ReadonlyArray<Derived & { readonly feature: string }> =>
   Object.entries(suite.groups).flatMap(([feature, situations]) =>
@@ -139,8 +149,7 @@ export const derivedCases = (suite: Suite): ReadonlyArray<Derived & { readonly f
       const ofWrites = situation.writes?.flatMap((write) => casesOfWrite(suite, situation, write)) ?? []
       const misses = feature === "watches" ? [withExpiredWatch, whileDown] : []
       const missed = misses.flatMap((family) => family(suite, situation))
-      const timeline = withoutDeadlines(situation.timeline ?? [])
-      const delayed = [...ofWrites, ...missed].map((derived) => ({ ...derived, timeline }))
+      const delayed = [...ofWrites, ...missed].map(withOutcomeUnderFault)
       return [...delayed, ...atRest(situation)].map((derived) => ({ ...derived, feature }))
     })
   )

@@ -54,7 +54,8 @@ const metWhenStopped = (suite: Suite, cases: ReadonlyArray<Case>): ReadonlyArray
   const listen = (line: Line): void => claims.onEvent(line)
   const { broken } = run({ ...input, faults: faultsOf(suite, input, stop_ms) }, { properties: [], parts, listen })
   if (broken !== undefined) throw new Error(broken.message)
-  const unmet = [...claims.violated, ...claims.unmetAtEnd()].filter(({ knownDefect }) => knownDefect === undefined)
+  // A claim with a known defect counts too, since it fails under --strict.
+  const unmet = [...claims.violated, ...claims.unmetAtEnd()]
   return cases.filter((one) => !unmet.some(({ id }) => id === one.id))
 }
 

@@ -1,8 +1,7 @@
-/** The cases of the controllers that delete: the garbage collector, and those of namespaces and of orphaned pods. */
+/** The cases of the garbage collector and of the namespace controller. */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   after,
-  bind,
   create,
   createPod,
   type Fields,
@@ -11,28 +10,26 @@ import {
   named,
   ownerReference,
   patch,
-  podSpecWith,
   released,
   remove,
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { EndState, Suite } from "#properties/harness/engine/suite/case.ts"
-import { deletes } from "#properties/harness/engine/suite/components/shared/workloads.ts"
+import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import {
   controllerManager,
   counted,
-  createNode,
   elsewhere,
   inNamespace,
   later,
   manual,
   own,
   relabel,
-  removeNow
+  slowToStop
 } from "#properties/harness/engine/suite/objects.ts"
-import { expiredWatch, relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
-import { added, patched, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
-import { outOfService } from "#model/objects/volume-constants.ts"
+import { type Counts, firstBetween, never } from "#properties/harness/engine/suite/outcomes.ts"
+import { added } from "#properties/harness/engine/suite/watched-objects.ts"
+import { expiredWatch } from "#properties/harness/engine/suite/watch-faults.ts"
+import { deletes } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 
 const maps = "configmaps"
 const owner = (name = "owner", metadata: Fields = {}): SessionStep =>
@@ -42,10 +39,70 @@ const ownedBy = (...names: ReadonlyArray<string>): Fields => ({
 })
 const family = [owner(), owner("child", ownedBy("owner")), createPod("grandchild", manual(), ownedBy("child"))]
 const deleteOwner = (propagationPolicy: string): SessionStep => remove(maps, "owner", { propagationPolicy })
-const pods = (count: number): ReadonlyArray<EndState> => counted("pods", count)
+const pods = (count: number): Counts => counted("pods", count)
 const goneOwner = {
   ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name: "gone", uid: "00000000-0000-0000-0000-000000000000" }]
 }
+
+const present = (name: string, count = 1, metadata: Fields = {}): Counts =>
+  counted(maps, count, { metadata: { name, ...metadata } })
+const allGone = [...present("owner", 0), ...present("child", 0), ...pods(0)]
+const loosely = { ownerReferences: [ownerReference("owner")] }
+const role = (metadata: Fields = {}): SessionStep => create("clusterroles", named(own("role"), {}, metadata))
+
+const references: ReadonlyArray<Situation> = [
+  {
+    name: "A blocking dependent keeps an owner that is deleted in the foreground",
+    given: [owner(), owner("child", { ...held, ...ownedBy("owner") })],
+    when: [deleteOwner("Foreground"), after(30_000, patch(maps, "child", released))],
+    timeline: firstBetween(29_000, 40_000, present("owner", 0)),
+    ends: allGone
+  },
+  {
+    name: "A dependent without blockOwnerDeletion does not keep its owner",
+    given: [owner(), owner("child", { ...held, ...loosely })],
+    when: [deleteOwner("Foreground")],
+    ends: [...present("owner", 0), ...present("child", 1, { deletionTimestamp: {} })]
+  },
+  {
+    name: "One of two owners is deleted in the foreground",
+    given: [owner(), owner("second"), owner("child", ownedBy("owner", "second"))],
+    when: [deleteOwner("Foreground")],
+    ends: [...present("owner", 0), ...present("child", 1, { ownerReferences: { $only: [{ name: "second" }] } })]
+  },
+  {
+    name: "A collected object with the finalizer orphan leaves its own dependent",
+    given: [owner(), owner("child", { finalizers: ["orphan"], ...ownedBy("owner") }), owner("last", ownedBy("child"))],
+    when: [deleteOwner("Background")],
+    ends: [...allGone, ...present("last", 1, { ownerReferences: null })]
+  },
+  {
+    name: "An owner that only a finalizer keeps still has its dependent",
+    given: [owner("owner", held), owner("child", ownedBy("owner"))],
+    when: [deleteOwner("Background")],
+    needsNoWork: true,
+    ends: present("child")
+  },
+  {
+    name: "An object whose owner is in another namespace is collected, and the true dependent stays",
+    given: [create("namespaces", named(elsewhere)), ...family],
+    when: [inNamespace(elsewhere, owner("stranger", ownedBy("owner")))],
+    ends: [...present("stranger", 0), ...present("child"), ...pods(1)]
+  },
+  {
+    name: "A cluster-scoped owner is deleted",
+    given: [kept("owner", role()), owner("child", ownedBy("owner"))],
+    when: [remove("clusterroles", own("role"))],
+    ends: allGone
+  },
+  {
+    name: "A cluster-scoped object with a namespaced owner is never collected",
+    given: [owner(), role(loosely)],
+    when: [deleteOwner("Background")],
+    needsNoWork: true,
+    ends: counted("clusterroles", 1)
+  }
+]
 
 export const garbageCollectorSuite: Suite = {
   component: "garbage-collector-controller",
@@ -53,38 +110,41 @@ export const garbageCollectorSuite: Suite = {
   process: controllerManager,
   subject: maps,
   groups: {
+    references,
     watches: [
       {
         name: "An owner is deleted in the background",
         given: family,
         when: [deleteOwner("Background")],
         writes: [deletes],
-        ends: pods(0)
+        ends: allGone
       },
       {
         name: "An owner is deleted in the foreground",
         given: family,
         when: [deleteOwner("Foreground")],
-        ends: pods(0)
+        timeline: never([...present("owner", 0), ...pods(1)]),
+        ends: allGone
       },
       {
         name: "An owner is deleted, and its dependents are orphaned",
         given: family,
         when: [deleteOwner("Orphan")],
         writes: [{ verb: "update", resource: maps, does: "orphans a dependent" }],
-        ends: pods(1)
+        ends: [...present("owner", 0), ...present("child", 1, { ownerReferences: null }), ...pods(1)]
       },
       {
         name: "An owner is replaced by a namesake",
         given: family,
         when: [deleteOwner("Background"), owner()],
-        ends: pods(0)
+        ends: [...present("owner"), ...pods(0)],
+        defects: { "expired-watches": "recreated-owner-missed" }
       },
       {
         name: "One of two owners is deleted",
         given: [owner(), owner("second"), createPod("shared", manual(), ownedBy("owner", "second"))],
         when: [deleteOwner("Background")],
-        ends: pods(1)
+        ends: counted("pods", 1, { metadata: { ownerReferences: { $only: [{ name: "second" }] } } })
       },
       {
         name: "An object whose owner does not exist is added",
@@ -110,7 +170,8 @@ export const garbageCollectorSuite: Suite = {
           given: [...family, deleteOwner("Background")],
           creation: owner()
         }),
-        ends: pods(0)
+        needsNoWork: true,
+        ends: [...present("owner"), ...pods(0)]
       }
     ]
   }
@@ -124,7 +185,7 @@ const filled = (...content: Steps): Steps => [
   )
 ]
 const deleteNamespace = remove("namespaces", elsewhere)
-const isGone = counted("namespaces", 1)
+const isGone = [...counted("namespaces", 1), ...allGone]
 
 export const namespaceSuite: Suite = {
   component: "namespace-controller",
@@ -143,20 +204,39 @@ export const namespaceSuite: Suite = {
       },
       {
         name: "A namespace with a pod and a ConfigMap is deleted",
-        given: filled(createPod("pod"), owner()),
+        given: filled(createPod("pod", slowToStop), owner()),
         when: [deleteNamespace],
-        ends: isGone
+        ends: isGone,
+        timeline: never([...present("owner", 0), ...pods(1)])
       },
       {
         name: "The last finalizer in a terminating namespace is removed",
         given: [...filled(owner("held", held)), deleteNamespace],
-        when: [inNamespace(elsewhere, patch(maps, "held", released))]
+        when: [inNamespace(elsewhere, patch(maps, "held", released))],
+        timeline: never([...counted("namespaces", 1), ...present("held")]),
+        ends: isGone
       },
-      { name: "A namespace is added", given: [], when: filled(owner()), ends: counted("namespaces", 2) },
+      {
+        name: "A namespace with a finalizer of another controller is emptied, and stays",
+        given: [create("namespaces", named(elsewhere, { spec: held })), inNamespace(elsewhere, owner())],
+        when: [deleteNamespace],
+        ends: [
+          ...present("owner", 0),
+          ...counted("namespaces", 1, { spec: { finalizers: { $only: held.finalizers } } })
+        ]
+      },
+      {
+        name: "A namespace is added",
+        given: [],
+        when: filled(owner()),
+        needsNoWork: true,
+        ends: [...counted("namespaces", 2), ...present("owner")]
+      },
       {
         name: "A terminating namespace's labels change",
         given: [...filled(owner("held", held)), deleteNamespace],
-        when: [relabel("namespaces", elsewhere, { team: "a" }), inNamespace(elsewhere, patch(maps, "held", released))]
+        when: [relabel("namespaces", elsewhere, { team: "a" }), inNamespace(elsewhere, patch(maps, "held", released))],
+        ends: isGone
       },
       {
         name: "A namespace is replaced by a namesake with a pod",
@@ -172,71 +252,6 @@ export const namespaceSuite: Suite = {
         faults: [{ ...expiredWatch(controllerManager, "namespaces", 14_000), at_ms: 2_000 }],
         ends: isGone
       }
-    ]
-  }
-}
-
-const node = own("node")
-const onNode = createPod("pod", podSpecWith({ nodeName: node }))
-/** The collector has a period of 20 s, and waits 40 s for a missing Node. */
-const collected_ms = 70_000
-
-const lostNode: WatchedObject = {
-  says: "The Node of a terminating pod",
-  given: [onNode, remove("pods", "pod")],
-  creation: createNode(node),
-  lasts_ms: collected_ms
-}
-
-export const podCollectorSuite: Suite = {
-  component: "pod-garbage-collector-controller",
-  prefix: "pod-gc",
-  process: controllerManager,
-  subject: "pods",
-  groups: {
-    watches: [
-      {
-        name: "A pod is added to a Node that does not exist",
-        given: [],
-        when: [onNode],
-        writes: [deletes, { verb: "update", resource: "pods/status", does: "marks a pod as failed" }],
-        lasts_ms: collected_ms,
-        ends: pods(0)
-      },
-      {
-        name: "A pod is bound to a Node that does not exist",
-        given: [createPod("pod", manual())],
-        when: [bind("pod", { metadata: { name: "pod" }, target: { name: node } })],
-        lasts_ms: collected_ms,
-        ends: pods(0)
-      },
-      {
-        name: "A pod's Node is deleted",
-        given: [createNode(node), onNode],
-        when: [remove("nodes", node)],
-        ends: pods(0)
-      },
-      ...Object.entries<Steps>({
-        "is deleted": [],
-        "is replaced by an unscheduled namesake": [createPod("pod", manual())]
-      }).map(([says, namesakes]) => ({
-        name: `A pod ${says}, and a minute later its Node is deleted`,
-        given: [createNode(node), onNode],
-        when: [removeNow("pods", "pod"), ...namesakes, after(relisted_ms, remove("nodes", node))],
-        lasts_ms: collected_ms,
-        ends: pods(namesakes.length)
-      })),
-      {
-        name: "A pod's Node is replaced by a namesake",
-        given: [createNode(node), onNode],
-        when: [remove("nodes", node), after(25_000, createNode(node))],
-        lasts_ms: 45_000,
-        ends: pods(1)
-      },
-      { ...added(lostNode), ends: pods(1) },
-      patched(lostNode, "is marked as out of service", {
-        spec: { taints: [{ key: outOfService, effect: "NoExecute" }] }
-      })
     ]
   }
 }

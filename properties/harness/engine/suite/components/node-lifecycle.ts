@@ -10,7 +10,7 @@ import {
   podSpecWith,
   remove
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { CaseFault, EndState, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import type { CaseFault, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import {
   change,
   controllerManager,
@@ -20,10 +20,19 @@ import {
   manual,
   own,
   ownWorker,
+  patchStatus,
   removeNow,
   reserved,
   toleratesReserved
 } from "#properties/harness/engine/suite/objects.ts"
+import {
+  type Counts,
+  firstBetween,
+  never,
+  sometime,
+  type Timeline,
+  withDeleted
+} from "#properties/harness/engine/suite/outcomes.ts"
 import { addedAndReplaced, allChangesOf, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
 
 const node = own("a")
@@ -45,43 +54,53 @@ const tolerating = (tolerationSeconds?: number, rest: Fields = {}): Fields => ({
 })
 const setTaints = (...taints: ReadonlyArray<Fields>): SessionStep =>
   change("nodes", node, { taints: [reserved, ...taints] })
-const remaining = (count: number): ReadonlyArray<EndState> => counted("pods", count)
+const remaining = (count: number): Counts => counted("pods", count)
 
-const tainted = (
-  name: string,
-  tolerations: ReadonlyArray<Fields>,
-  isEvicted: boolean,
-  taints = [closing]
-): Situation => ({
+const evicted = (name = "pod"): Counts =>
+  withDeleted(
+    counted("pods", 1, { metadata: { name }, status: { conditions: [{ type: "DisruptionTarget", status: "True" }] } })
+  )
+const evictedAfter = (seconds: number, name?: string): Timeline =>
+  firstBetween(Math.max(0, seconds - 1) * 1_000, (seconds + 10) * 1_000, evicted(name))
+const isKept = counted("pods", 1, { metadata: { deletionTimestamp: null } })
+const stays = { needsNoWork: true, ends: isKept }
+
+/** The pod is evicted after `seconds`, or never. */
+const tainted = (name: string, tolerations: ReadonlyArray<Fields>, seconds: number, taints = [closing]): Situation => ({
   name,
   workers: one,
   given: [podWith("pod", tolerations)],
   when: [setTaints(...taints)],
-  ends: remaining(Number(!isEvicted))
+  ...(seconds === Infinity ? stays : { timeline: evictedAfter(seconds), ends: remaining(0) })
 })
 const second = { ...closing, key: "second" }
 
+const staggered = [45, 15, 30]
+
 const eviction: ReadonlyArray<Situation> = [
-  tainted("A NoSchedule taint evicts no pod", [], false, [{ ...closing, effect: "NoSchedule" }]),
-  tainted("A pod that tolerates a taint without a limit stays", [tolerating()], false),
-  tainted("A pod that tolerates every taint stays", [{ operator: "Exists" }], false),
-  tainted("A toleration of another value does not keep a pod", [tolerating(undefined, { value: "later" })], true),
+  tainted("A NoSchedule taint evicts no pod", [], Infinity, [{ ...closing, effect: "NoSchedule" }]),
+  tainted("A pod that tolerates a taint without a limit stays", [tolerating()], Infinity),
+  tainted("A pod that tolerates every taint stays", [{ operator: "Exists" }], Infinity),
+  tainted("A toleration of another value does not keep a pod", [tolerating(undefined, { value: "later" })], 0),
+  tainted("A toleration of another effect does not keep a pod", [tolerating(undefined, { effect: "NoSchedule" })], 0),
+  tainted("A toleration with the operator Equal keeps a pod", [tolerating(undefined, { operator: "Equal" })], Infinity),
   tainted(
-    "A toleration of another effect does not keep a pod",
-    [tolerating(undefined, { effect: "NoSchedule" })],
-    true
+    "A toleration of PreferNoSchedule does not keep a pod",
+    [{ operator: "Exists", effect: "PreferNoSchedule" }],
+    0
   ),
-  tainted("A toleration for 0 seconds ends at once", [tolerating(0)], true),
-  tainted("A toleration for a negative time ends at once", [tolerating(-1)], true),
-  tainted("A pod is evicted when its toleration ends", [tolerating(10)], true),
-  tainted("A pod that tolerates one of two taints is evicted", [tolerating()], true, [closing, second]),
-  tainted("The shortest of two tolerations decides", [tolerating(600), tolerating(8, second)], true, [closing, second]),
+  tainted("A toleration for 0 seconds ends at once", [tolerating(0)], 0),
+  tainted("A toleration for a negative time ends at once", [tolerating(-1)], 0),
+  tainted("A pod is evicted when its toleration ends", [tolerating(30)], 30),
+  tainted("A pod that tolerates one of two taints is evicted", [tolerating()], 0, [closing, second]),
+  tainted("The shortest of two tolerations decides", [tolerating(600), tolerating(30, second)], 30, [closing, second]),
   {
     name: "Three pods with staggered tolerations are each evicted in time",
     workers: one,
-    given: [24, 6, 15].map((seconds) => podWith(`pod-${seconds}`, [tolerating(seconds)])),
+    given: staggered.map((seconds) => podWith(`pod-${seconds}`, [tolerating(seconds)])),
     when: [setTaints(closing)],
-    ends: remaining(0)
+    ends: remaining(0),
+    timeline: staggered.flatMap((seconds) => evictedAfter(seconds, `pod-${seconds}`))
   },
   {
     name: "A taint is removed before the toleration ends",
@@ -89,14 +108,15 @@ const eviction: ReadonlyArray<Situation> = [
     given: [podWith("pod", [tolerating(10)]), after(4_000, setTaints(closing))],
     when: [after(4_000, setTaints())],
     lasts_ms: 12_000,
-    ends: remaining(1)
+    ...stays
   },
   {
     name: "A taint is removed and returns, and the toleration begins again",
     workers: one,
     given: [podWith("pod", [tolerating(16)]), after(4_000, setTaints(closing)), after(4_000, setTaints())],
     when: [after(6_000, setTaints(closing))],
-    ends: remaining(0)
+    ends: remaining(0),
+    timeline: evictedAfter(16)
   },
   {
     name: "A pod is replaced by a namesake that tolerates the taint without a limit",
@@ -104,18 +124,18 @@ const eviction: ReadonlyArray<Situation> = [
     given: [podWith("pod", [tolerating(10)]), after(4_000, setTaints(closing))],
     when: [after(4_000, removeNow("pods", "pod")), podWith("pod", [tolerating()])],
     lasts_ms: 12_000,
-    ends: remaining(1)
+    ...stays
   },
   {
     name: "A taint evicts no pod of another node",
     workers: [...one, ownWorker("b")],
     given: [podWith("pod", [], own("b"))],
     when: [setTaints(closing)],
-    ends: remaining(1)
+    ...stays
   }
 ]
 
-const withTaint = (key: string, effect: string, count = 1): ReadonlyArray<EndState> =>
+const withTaint = (key: string, effect: string, count = 1): Counts =>
   counted("nodes", count, { spec: { taints: [{ key: `node.kubernetes.io/${key}`, effect }] } })
 const silent = (name: string, duration_ms: number, at_ms = 0): CaseFault => ({
   type: "process.pause",
@@ -128,6 +148,39 @@ const brief = forever.map((toleration) => ({ ...toleration, tolerationSeconds: 5
 /** The grace period of 50 s, a period of the monitor, and the deadline of its writes. */
 const marked_ms = 80_000
 
+const unknown = (count = 1): Counts =>
+  counted("nodes", count, { status: { conditions: [{ type: "Ready", status: "Unknown" }] } })
+const unreachable = (count = 1): Counts => withTaint("unreachable", "NoExecute", count)
+const podIsReady = (status: string): Counts =>
+  counted("pods", 1, { status: { conditions: [{ type: "Ready", status }] } })
+const recovered = [...unknown(0), ...unreachable(0), ...withTaint("unreachable", "NoSchedule", 0)]
+/** The last heartbeat came at most 10 s before the silence. */
+const whenMarked = (counts: Counts): Timeline => firstBetween(40_000, marked_ms, counts)
+
+const pressures = {
+  MemoryPressure: "memory-pressure",
+  DiskPressure: "disk-pressure",
+  PIDPressure: "pid-pressure",
+  NetworkUnavailable: "network-unavailable"
+}
+
+const conditions: ReadonlyArray<Situation> = Object.entries(pressures).map(([type, key]) => {
+  const report = (status: string): SessionStep =>
+    patchStatus("nodes", node, {
+      conditions: [
+        { type: "Ready", status: "True" },
+        { type, status }
+      ]
+    })
+  return {
+    name: `A Node has a taint while it reports ${type}`,
+    given: [createNode(node)],
+    when: [report("True"), after(10_000, report("False"))],
+    timeline: sometime(withTaint(key, "NoSchedule"), { until_ms: 10_000 }),
+    ends: withTaint(key, "NoSchedule", 0)
+  }
+})
+
 const heartbeats: ReadonlyArray<Situation> = [
   {
     name: "A node that is silent for less than the grace period stays Ready",
@@ -136,40 +189,48 @@ const heartbeats: ReadonlyArray<Situation> = [
     faults: [
       { type: "network.partition", from: [node], to: ["cp-0"], oneWay: false, at_ms: 4_000, duration_ms: 14_000 }
     ],
-    ends: remaining(1)
+    ...stays,
+    timeline: never(unknown())
   },
   {
     name: "A silent node is marked Unknown and tainted, its pod is not ready, and all that is undone when it returns",
     workers: one,
     given: [podWith("pod", forever)],
     faults: [silent("a", marked_ms, 4_000)],
-    ends: [...remaining(1), ...withTaint("unreachable", "NoExecute", 0)]
+    timeline: [...whenMarked(unknown()), ...whenMarked([...unreachable(), ...podIsReady("False")])],
+    ends: [...recovered, ...podIsReady("True")]
   },
   {
     name: "The pod of a silent node is evicted when its toleration ends",
     workers: one,
     given: [podWith("pod", brief)],
     faults: [silent("a", marked_ms, 4_000)],
-    ends: remaining(0)
+    ends: remaining(0),
+    timeline: whenMarked(evicted())
   },
   {
     name: "Two nodes of a zone fall silent together, and are tainted one after the other",
     workers: ["a", "b", "c", "d"].map((name) => ownWorker(name)),
     given: [podWith("pod", forever)],
-    faults: ["a", "b"].map((name) => silent(name, marked_ms + 10_000, 4_000))
+    faults: ["a", "b"].map((name) => silent(name, marked_ms + 10_000, 4_000)),
+    timeline: firstBetween(50_000, marked_ms + 10_000, unreachable(2)),
+    ends: [...recovered, ...isKept]
   },
   {
     name: "Three of a small zone's four nodes fall silent, and no pod is evicted",
     workers: ["a", "b", "c", "d"].map((name) => ownWorker(name)),
     given: [podWith("pod", brief)],
-    faults: ["a", "b", "c"].map((name) => silent(name, marked_ms, 4_000))
+    faults: ["a", "b", "c"].map((name) => silent(name, marked_ms, 4_000)),
+    timeline: [...whenMarked(unknown(3)), ...never(unreachable(3))],
+    ends: recovered
   },
   {
     name: "A node falls silent long after most of its small zone, and keeps its pod",
     workers: ["a", "b", "c", "d", "e"].map((name) => ownWorker(name)),
     given: [podWith("pod", brief)],
     faults: [...["b", "c", "d"].map((name) => silent(name, marked_ms + 45_000, 4_000)), silent("a", marked_ms, 44_000)],
-    ends: remaining(1)
+    timeline: sometime(unknown(4)),
+    ends: [...recovered, ...isKept]
   },
   {
     name: "All nodes of the cluster fall silent, and no pod is evicted",
@@ -178,24 +239,28 @@ const heartbeats: ReadonlyArray<Situation> = [
     given: [podWith("pod", brief)],
     faults: [silent("a", marked_ms, 4_000)],
     isAlone: true,
-    ends: remaining(1)
+    timeline: [...whenMarked([...unknown(), ...podIsReady("False")]), ...never(unreachable())],
+    ends: [...recovered, ...isKept]
   },
   {
     name: "A node whose container runtime is down is tainted as not ready",
     workers: one,
     given: [podWith("pod", forever)],
     faults: [{ type: "process.crash", process: `container-runtime/${node}`, at_ms: 4_000, restart_ms: 60_000 }],
-    lasts_ms: 75_000
+    lasts_ms: 75_000,
+    timeline: sometime([...withTaint("not-ready", "NoSchedule"), ...withTaint("not-ready", "NoExecute")]),
+    ends: [...withTaint("not-ready", "NoSchedule", 0), ...withTaint("not-ready", "NoExecute", 0), ...isKept]
   },
   {
     name: "A Node whose kubelet never reports is marked Unknown",
     given: [createNode(node)],
-    ends: withTaint("unreachable", "NoSchedule")
+    ends: withTaint("unreachable", "NoSchedule"),
+    timeline: firstBetween(58_000, marked_ms, unknown())
   }
 ]
 
 const cordon = (isCordoned: boolean): SessionStep => change("nodes", node, { unschedulable: isCordoned })
-const cordonTaint = (count: number): ReadonlyArray<EndState> => withTaint("unschedulable", "NoSchedule", count)
+const cordonTaint = (count: number): Counts => withTaint("unschedulable", "NoSchedule", count)
 
 const lease: WatchedObject = {
   says: "The Lease of a Node without a kubelet",
@@ -213,7 +278,8 @@ const watches: ReadonlyArray<Situation> = [
     given: [],
     when: [cordon(true)],
     writes: [{ verb: "update", resource: "nodes", name: node, does: "taints a Node" } as const],
-    ends: cordonTaint(1)
+    ends: cordonTaint(1),
+    defects: { "failed-writes": "taint-not-retried", "long-failures": "taint-not-retried" }
   },
   { name: "A node is uncordoned", given: [cordon(true)], when: [cordon(false)], ends: cordonTaint(0) },
   {
@@ -236,7 +302,8 @@ const watches: ReadonlyArray<Situation> = [
       { verb: "delete", resource: "pods", does: "evicts a pod" } as const,
       { verb: "update", resource: "pods/status", does: "marks a pod for eviction" } as const
     ],
-    ends: remaining(0)
+    ends: remaining(0),
+    defects: { "long-failures": "eviction-abandoned" }
   },
   { name: "A pod is added to a tainted node", given: [setTaints(closing)], when: [podWith("pod")], ends: remaining(0) },
   {
@@ -248,7 +315,9 @@ const watches: ReadonlyArray<Situation> = [
   {
     name: "A pod that waits for its eviction is deleted",
     given: [podWith("pod", [tolerating(12)]), setTaints(closing)],
-    when: [removeNow("pods", "pod")]
+    when: [removeNow("pods", "pod")],
+    needsNoWork: true,
+    ends: [...remaining(0), ...counted("nodes", 1, { spec: { taints: [closing] } })]
   },
   {
     // The old pod's timer ends when the checks no longer allow a view with that pod, even after an expired watch.
@@ -256,7 +325,7 @@ const watches: ReadonlyArray<Situation> = [
     given: [podWith("pod", [tolerating(95)]), setTaints(closing)],
     when: [removeNow("pods", "pod"), podWith("pod", [tolerating()])],
     lasts_ms: 90_000,
-    ends: remaining(1)
+    ...stays
   },
   {
     name: "A Node is deleted while its pod waits for its eviction",
@@ -265,14 +334,19 @@ const watches: ReadonlyArray<Situation> = [
       podWith("pod", [tolerating(14), ...forever], own("b"))
     ],
     when: [remove("nodes", own("b"))],
-    lasts_ms: 10_000
+    lasts_ms: 10_000,
+    needsNoWork: true,
+    ends: counted("nodes", 0, { metadata: { name: own("b") } })
   },
   ...addedAndReplaced({
     says: "A tainted Node with a pod",
     given: [podWith("pod", [tolerating(30), ...forever], own("b"))],
     creation: createNode(own("b"), { spec: { taints: [closing] } })
-  }),
-  ...allChangesOf(lease, "is renewed once", { spec: { renewTime: "2000-01-01T00:00:10.000000Z" } })
+    // The timer of a replaced Node's pod may keep running.
+  }).map((situation) => ({ ...situation, timeline: firstBetween(20_000, 40_000, evicted()), ends: evicted() })),
+  ...allChangesOf(lease, "is renewed once", { spec: { renewTime: "2000-01-01T00:00:10.000000Z" } }).map(
+    (situation) => ({ ...situation, timeline: never(unknown(), { until_ms: 40_000 }), ends: unknown() })
+  )
 ].map((situation) => ({ ...situation, workers: one }))
 
 export const nodeLifecycleSuite: Suite = {
@@ -280,5 +354,5 @@ export const nodeLifecycleSuite: Suite = {
   prefix: "node",
   process: controllerManager,
   subject: "pods",
-  groups: { eviction, heartbeats, watches }
+  groups: { eviction, conditions, heartbeats, watches }
 }

@@ -11,7 +11,7 @@ import {
   released,
   remove
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { EndState, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import {
   controllerManager,
   counted,
@@ -21,13 +21,14 @@ import {
   range,
   relabel
 } from "#properties/harness/engine/suite/objects.ts"
-import { expiredWatch } from "#properties/harness/engine/suite/watch-faults.ts"
+import type { Counts } from "#properties/harness/engine/suite/outcomes.ts"
 import { addedAndReplaced, firstOf } from "#properties/harness/engine/suite/watched-objects.ts"
+import { expiredWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const accounts = "serviceaccounts"
 const newNamespace = (metadata: Fields = {}): SessionStep => create("namespaces", named(elsewhere, {}, metadata))
 const deleteDefault = remove(accounts, "default")
-const defaults = (count: number): ReadonlyArray<EndState> => counted(accounts, count, { metadata: { name: "default" } })
+const defaults = (count: number): Counts => counted(accounts, count, { metadata: { name: "default" } })
 
 const defaultAccount: ReadonlyArray<Situation> = [
   {
@@ -43,14 +44,16 @@ const defaultAccount: ReadonlyArray<Situation> = [
   {
     name: "A user's changes of the default ServiceAccount stay",
     given: [patch(accounts, "default", { automountServiceAccountToken: false })],
-    ends: counted(accounts, 1, { automountServiceAccountToken: false })
+    ends: counted(accounts, 1, { automountServiceAccountToken: false }),
+    needsNoWork: true
   },
   {
     name: "A terminating namespace gets no new ServiceAccount",
     given: [newNamespace(), inNamespace(elsewhere, create("configmaps", named("held", {}, held)))],
     when: [remove("namespaces", elsewhere)],
     lasts_ms: 10_000,
-    ends: defaults(1)
+    ends: defaults(1),
+    needsNoWork: true
   },
   {
     name: "The default ServiceAccount returns when its finalizer lets it go",
@@ -72,7 +75,8 @@ const watches: ReadonlyArray<Situation> = [
     name: "A namespace's labels change",
     given: [newNamespace()],
     when: [relabel("namespaces", elsewhere, { team: "a" })],
-    ends: defaults(2)
+    ends: defaults(2),
+    needsNoWork: true
   },
   {
     name: "A namespace is replaced by a namesake",
@@ -98,16 +102,20 @@ const watches: ReadonlyArray<Situation> = [
     name: "Another ServiceAccount is deleted",
     given: [create(accounts, named("builder"))],
     when: [remove(accounts, "builder")],
-    ends: counted(accounts, 1)
+    ends: counted(accounts, 1),
+    needsNoWork: true
   },
   {
     name: "A terminating namespace is gone between two lists",
     given: [newNamespace(), after(2_000, remove("namespaces", elsewhere))],
     when: [after(2_000, list("namespaces"))],
     faults: [expiredWatch(controllerManager, "namespaces", 14_000)],
-    ends: defaults(1)
+    ends: defaults(1),
+    needsNoWork: true
   },
-  ...addedAndReplaced({ says: "The default ServiceAccount", given: [], ...firstOf(accounts, [], []) })
+  ...addedAndReplaced({ says: "The default ServiceAccount", given: [], ...firstOf(accounts, [], []) }).map(
+    (situation) => ({ ...situation, needsNoWork: true, ends: defaults(1) })
+  )
 ]
 
 export const serviceAccountSuite: Suite = {

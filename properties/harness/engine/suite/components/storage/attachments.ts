@@ -2,8 +2,8 @@
  * The attach-detach controller's cases on Nodes without a kubelet. A kubelet's next status would wake a controller that
  * has missed the change, before the checks' deadline.
  */
+import { withOutcomeUnderFault } from "#properties/harness/engine/suite/families.ts"
 import type { SessionStep } from "#model/events/operations/sessions.ts"
-import { managedByController, outOfService } from "#model/objects/volume-constants.ts"
 import {
   after,
   container,
@@ -17,7 +17,7 @@ import {
   remove,
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import { caseId, type EndState, type Situation } from "#properties/harness/engine/suite/case.ts"
+import { caseId, type Situation } from "#properties/harness/engine/suite/case.ts"
 import { changeOf_ms } from "#properties/harness/engine/suite/input.ts"
 import {
   change,
@@ -29,15 +29,27 @@ import {
   patchStatus,
   removeByForce,
   removeNow,
+  renamed,
   reserved
 } from "#properties/harness/engine/suite/objects.ts"
-import { expiredWatch, missedByWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 import {
-  allChangesOf,
+  atLeast,
+  type Counts,
+  firstBetween,
+  never,
+  throughout,
+  withDeleted
+} from "#properties/harness/engine/suite/outcomes.ts"
+import {
+  addedAndReplaced,
+  deleted,
   firstOf,
+  patched,
   replaced,
   type WatchedObject
 } from "#properties/harness/engine/suite/watched-objects.ts"
+import { expiredWatch, missedByWatch } from "#properties/harness/engine/suite/watch-faults.ts"
+import { managedByController, outOfService } from "#model/objects/volume-constants.ts"
 
 const claims = "persistentvolumeclaims"
 const volumes = "persistentvolumes"
@@ -66,9 +78,16 @@ const userOn = (nodeName: string): SessionStep => {
   return createPod("pod", podSpecWith({ nodeName, tolerations: [{ operator: "Exists" }], volumes: [data] }, main))
 }
 const deletePod = removeNow("pods", "pod")
-const listedOn = (name: string): ReadonlyArray<EndState> =>
+const listedOn = (name: string): Counts =>
   counted("nodes", 1, { metadata: { name }, status: { volumesAttached: [{}] } })
-const unlisted = counted("nodes", 0, { status: { volumesAttached: [{}] } })
+const unlisted = [...counted("nodes", 0, { status: { volumesAttached: [{}] } }), ...counted("attachments", 0)]
+
+export const attachedTo = (...nodes: ReadonlyArray<string>): Counts => [
+  ...counted("attachments", nodes.length),
+  ...nodes.flatMap((name) => counted("attachments", 1, { node: name }))
+]
+/** Whether a volume stays attached is left open if its pod has lost its Node, its PVC or its PersistentVolume. */
+const movesNowhere = { needsNoWork: true, ends: withDeleted(counted("attachments", 0, { node: { $not: a } })) }
 
 const provisioned = claim({ storageClassName: "immediate" })
 const attached = [node(a), provisioned, after(5_000, userOn(a))]
@@ -93,7 +112,8 @@ const ofProvisionedVolume: ReadonlyArray<Situation> = [
     name: "A Node stops using a volume that no pod needs",
     given: stillMounted,
     when: [patchStatus("nodes", a, { volumesInUse: null })],
-    ends: unlisted
+    ends: unlisted,
+    timeline: throughout(attachedTo(a), { from_ms: -5_000, until_ms: -1 })
   },
   {
     name: "A Node that still uses a volume is marked as out of service",
@@ -101,12 +121,13 @@ const ofProvisionedVolume: ReadonlyArray<Situation> = [
     when: [change("nodes", a, { taints: [...taints, { key: outOfService, effect: "NoExecute" }] })],
     ends: unlisted
   },
-  { name: "A Node with a volume is deleted", given: attached, when: [remove("nodes", a)] },
+  { name: "A Node with a volume is deleted", given: attached, when: [remove("nodes", a)], ...movesNowhere },
   {
     name: "A Node with a volume is replaced by a namesake",
     given: attached,
     when: [remove("nodes", a), node(a)],
-    ends: listedOn(a)
+    ends: listedOn(a),
+    defects: { "expired-watches": "attachment-not-listed" }
   },
   { name: "A pod is deleted before its volume is mounted", given: attached, when: [deletePod], ends: unlisted },
   {
@@ -121,7 +142,8 @@ const ofProvisionedVolume: ReadonlyArray<Situation> = [
     when: [deletePod, userOn(b)],
     faults: missedAttachments,
     lasts_ms: 30_000,
-    ends: listedOn(b)
+    timeline: never(counted("attachments", 2)),
+    ends: [...listedOn(b), ...attachedTo(b)]
   },
   {
     name: "A volume is attached again as the watch of VolumeAttachments expires",
@@ -151,26 +173,73 @@ const attachment: WatchedObject = {
 }
 
 const ofStaticVolume: ReadonlyArray<Situation> = [
-  { name: "The volume of a pod's PVC is added", given: withUser(staticClaim), when: [volume()] },
+  { name: "The volume of a pod's PVC is added", given: withUser(staticClaim), when: [volume()], ends: attachedTo(a) },
   {
     name: "The volume of a pod's PVC stops being reserved for another",
     given: withUser(volume({ claimRef: { namespace: caseId, name: "other" } }), staticClaim),
-    when: [change(volumes, volumeName, { claimRef: null })]
+    when: [change(volumes, volumeName, { claimRef: null })],
+    ends: attachedTo(a)
   },
   {
     name: "A PVC is removed by force before its pod is added",
     given: [node(a), ...bound],
-    when: [...removeByForce(claims, "data"), after(driver_ms, userOn(a))]
+    when: [...removeByForce(claims, "data"), after(driver_ms, userOn(a))],
+    needsNoWork: true,
+    ends: attachedTo()
   },
-  { name: "A pod's volume is removed by force", given: withUser(...bound), when: removeByForce(volumes, volumeName) },
+  {
+    name: "A pod's volume is removed by force",
+    given: withUser(...bound),
+    when: removeByForce(volumes, volumeName),
+    ...movesNowhere
+  },
   {
     name: "A pod's volume is replaced by a namesake",
     given: withUser(...bound),
-    when: [...removeByForce(volumes, volumeName), volume()]
+    when: [...removeByForce(volumes, volumeName), volume()],
+    needsNoWork: true,
+    ends: attachedTo(a)
   },
-  replaced({ says: "A pod's PVC", given: withUser(volume()), creation: staticClaim, hasFinalizer: true }),
-  ...allChangesOf(attachment, "gets a label", { metadata: { labels: { team: "a" } } })
+  {
+    ...replaced({ says: "A pod's PVC", given: withUser(volume()), creation: staticClaim, hasFinalizer: true }),
+    ...movesNowhere
+  },
+  { ...deleted(attachment), ends: attachedTo(a) },
+  ...[
+    ...addedAndReplaced(attachment),
+    patched(attachment, "gets a label", { metadata: { labels: { team: "a" } } })
+  ].map((situation) => ({
+    ...situation,
+    needsNoWork: true,
+    ends: [
+      ...atLeast(counted("attachments", 1, { node: a })),
+      ...counted("nodes", 0, { status: { volumesAttached: [{}] } })
+    ]
+  }))
 ]
+
+const nodesByMode = { ReadWriteOnce: [a], ReadWriteOncePod: [a], ReadOnlyMany: [a, b], ReadWriteMany: [a, b] }
+
+const accessModes: ReadonlyArray<Situation> = Object.entries(nodesByMode).map(([mode, nodes]) => ({
+  name: `Pods on two nodes need one ${mode} volume`,
+  given: [
+    node(a),
+    node(b),
+    volume({ accessModes: [mode] }),
+    after(2_000, claim({ storageClassName: "", volumeName, accessModes: [mode] }))
+  ],
+  when: [userOn(a), after(10_000, renamed("second", userOn(b))), after(30_000, removeNow("pods", "second"))],
+  timeline: throughout(attachedTo(...nodes), { from_ms: 20_000, until_ms: 40_000 }),
+  ends: counted("attachments", 1, { node: a })
+}))
+
+const forcedDetach: Situation = {
+  name: "An unreachable Node never stops using a volume, which is detached after six minutes",
+  given: stillMounted,
+  when: [after(1, get("nodes", a))],
+  timeline: firstBetween(355_000, 385_000, unlisted),
+  ends: unlisted
+}
 
 /** Cases share a cluster only if their watches expire at the same time. */
 const change_ms = 25_000
@@ -182,5 +251,9 @@ const situations = [...ofProvisionedVolume, ...ofStaticVolume].map((situation) =
 
 export const withoutKubelets: ReadonlyArray<Situation> = [
   ...situations,
-  ...situations.flatMap((situation) => missedByWatch(controllerManager, situation))
+  ...accessModes,
+  forcedDetach,
+  ...situations
+    .flatMap((situation) => missedByWatch(controllerManager, situation))
+    .map((missed) => withOutcomeUnderFault({ ...missed, family: "expired-watches" }))
 ]

@@ -1,0 +1,224 @@
+/** The cases of the controller of HorizontalPodAutoscalers. */
+import type { SessionStep } from "#model/events/operations/sessions.ts"
+import {
+  after,
+  container,
+  create,
+  type Fields,
+  labelled,
+  named,
+  podSpecWith,
+  remove
+} from "#properties/harness/engine/generators/sessions/steps.ts"
+import { caseId, type Situation, type Suite } from "#properties/harness/engine/suite/case.ts"
+import { change, controllerManager, counted, own, renamed } from "#properties/harness/engine/suite/objects.ts"
+import { type Counts, throughout } from "#properties/harness/engine/suite/outcomes.ts"
+import {
+  addedAndReplaced,
+  allChangesOf,
+  deleted,
+  patched,
+  replaced,
+  type WatchedObject
+} from "#properties/harness/engine/suite/watched-objects.ts"
+import { relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
+import { createWorkload, webPod } from "#properties/harness/engine/suite/components/shared/workloads.ts"
+
+const autoscalers = "horizontalpodautoscalers"
+const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" }
+const autoscaler = (spec: Fields): SessionStep =>
+  create(autoscalers, named("web", { spec: { scaleTargetRef, ...spec } }))
+const requesting = podSpecWith({}, container({ resources: { requests: { cpu: "100m" } } }))
+const target = createWorkload("deployments", { replicas: 2 }, requesting)
+const scaledTo = (replicas: number): Counts => counted("deployments", 1, { spec: { replicas } })
+
+const ranging = autoscaler({
+  minReplicas: 1,
+  maxReplicas: 4,
+  behavior: { scaleDown: { stabilizationWindowSeconds: 0 } }
+})
+/** The controller cannot compute a utilization while the target's selector matches this pod. */
+const withoutRequest: WatchedObject = {
+  says: "A pod without a CPU request",
+  given: [target, ranging],
+  creation: webPod("bare"),
+  lasts_ms: relisted_ms + 20_000
+}
+
+const group = own("widgets.plimsoll.test")
+const version = {
+  name: "v1",
+  served: true,
+  storage: true,
+  schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
+  subresources: { scale: { specReplicasPath: ".spec.replicas", statusReplicasPath: ".status.replicas" } }
+}
+const widgets = { group, scope: "Namespaced", names: { plural: own("widgets"), kind: "Widget" }, versions: [version] }
+const definition: WatchedObject = {
+  says: "The CRD of an HPA's missing target",
+  given: [autoscaler({ scaleTargetRef: { apiVersion: `${group}/v1`, kind: "Widget", name: "web" }, maxReplicas: 2 })],
+  creation: create("customresourcedefinitions", named(`${widgets.names.plural}.${group}`, { spec: widgets })),
+  hasFinalizer: true,
+  lasts_ms: 20_000
+}
+
+const withCondition = (type: string, status: string, reason: string): Counts =>
+  counted(autoscalers, 1, { status: { conditions: [{ type, status, reason }] } })
+const inactive = (reason: string): Counts => withCondition("ScalingActive", "False", reason)
+
+const halfUsed = { name: "cpu", target: { type: "Utilization", averageUtilization: 50 } }
+const byCpu = { type: "Resource", resource: halfUsed }
+const byAverage = (name: string, averageValue: string): Fields => ({
+  type: "Resource",
+  resource: { name, target: { type: "AverageValue", averageValue } }
+})
+const ofContainer = (name: string): Fields => ({
+  type: "ContainerResource",
+  containerResource: { ...halfUsed, container: name }
+})
+const policy = (type: string, value: number): Fields => ({ type, value, periodSeconds: 60 })
+const twoPolicies = [policy("Pods", 1), policy("Percent", 100)]
+const atOnce = { stabilizationWindowSeconds: 0 }
+
+interface Scaling {
+  /** The load of all pods together. One pod is meant to take 50m. */
+  readonly cpu_m: number
+  readonly from?: number
+  readonly to: number
+  /** The size for the first minute. */
+  readonly via?: number
+  readonly also?: Counts
+}
+
+/** The HPA comes when the pods have metrics. Source: pkg/controller/podautoscaler, v1.36. */
+const scales = (name: string, spec: Fields, { also = [], cpu_m, from = 2, to, via = to }: Scaling): Situation => ({
+  name,
+  given: [createWorkload("deployments", { replicas: from }, requesting)],
+  operations: [
+    { type: "load.set", at_ms: -20_000, namespace: caseId, kind: "Deployment", name: "web", cpu_m, memory_mib: 500 }
+  ],
+  when: [after(30_000, autoscaler({ maxReplicas: 6, metrics: [byCpu], ...spec }))],
+  timeline: throughout(scaledTo(via), { from_ms: 40_000, until_ms: 58_000 }),
+  ends: [...scaledTo(to), ...counted(autoscalers, 1, { status: { currentReplicas: to, conditions: [{}] } }), ...also]
+})
+
+const metrics: ReadonlyArray<Situation> = [
+  scales("A utilization above the target scales up", {}, { cpu_m: 190, to: 4 }),
+  scales("A utilization within the tolerance changes nothing", {}, { cpu_m: 108, to: 2 }),
+  scales("An average value scales up", { metrics: [byAverage("cpu", "0.07")] }, { cpu_m: 190, to: 3 }),
+  scales("The utilization of one container scales up", { metrics: [ofContainer("main")] }, { cpu_m: 190, to: 4 }),
+  scales(
+    "The larger of two recommendations decides",
+    { metrics: [byAverage("memory", "130Mi"), byCpu] },
+    { cpu_m: 140, to: 4 }
+  ),
+  scales(
+    "A metric that fails does not prevent a scale-up",
+    { metrics: [ofContainer("absent"), byCpu] },
+    { cpu_m: 190, to: 4 }
+  ),
+  scales(
+    "A metric that fails prevents a scale-down",
+    { metrics: [byCpu, ofContainer("absent")], behavior: { scaleDown: atOnce } },
+    { cpu_m: 10, to: 2 }
+  ),
+  scales(
+    "A recommendation is cut to maxReplicas",
+    { maxReplicas: 3 },
+    { cpu_m: 400, to: 3, also: withCondition("ScalingLimited", "True", "TooManyReplicas") }
+  ),
+  scales(
+    "A target without replicas is left alone",
+    {},
+    { cpu_m: 400, from: 0, to: 0, also: inactive("ScalingDisabled") }
+  ),
+  {
+    name: "Two HPAs select the same pods, and neither scales",
+    given: [target],
+    when: ["first", "second"].map((name) => renamed(name, autoscaler({ maxReplicas: 4 }))),
+    // The controller learns each selector in its HPA's first sync.
+    operations: [{ type: "load.set", at_ms: 30_000, namespace: caseId, kind: "Deployment", name: "web", cpu_m: 400 }],
+    lasts_ms: 40_000,
+    ends: [...scaledTo(2), ...counted(autoscalers, 2, { status: { conditions: [{ reason: "AmbiguousSelector" }] } })]
+  }
+]
+
+const upBy = (scaleUp: Fields): Fields => ({ behavior: { scaleUp } })
+const downBy = (scaleDown: Fields): Fields => ({ behavior: { scaleDown } })
+
+const behavior: ReadonlyArray<Situation> = [
+  scales("selectPolicy Min takes the smaller step up", upBy({ policies: twoPolicies, selectPolicy: "Min" }), {
+    cpu_m: 190,
+    via: 3,
+    to: 4
+  }),
+  scales("selectPolicy Max takes the larger step up", upBy({ policies: twoPolicies, selectPolicy: "Max" }), {
+    cpu_m: 290,
+    via: 4,
+    to: 6
+  }),
+  scales("selectPolicy Disabled prevents a scale-up", upBy({ selectPolicy: "Disabled" }), { cpu_m: 190, to: 2 }),
+  scales("A window delays a scale-up", upBy({ stabilizationWindowSeconds: 60 }), { cpu_m: 190, via: 2, to: 4 }),
+  scales("A smaller tolerance allows a scale-up", upBy({ tolerance: "0.01" }), { cpu_m: 108, to: 3 }),
+  scales("A window delays a scale-down", downBy({ stabilizationWindowSeconds: 60 }), { cpu_m: 10, via: 2, to: 1 }),
+  scales("A policy limits the steps down", downBy({ ...atOnce, policies: [policy("Percent", 50)] }), {
+    cpu_m: 10,
+    from: 5,
+    via: 2,
+    to: 1
+  })
+]
+
+const blocked = [...scaledTo(2), ...inactive("FailedGetResourceMetric")]
+const failsToGetScale = withCondition("AbleToScale", "False", "FailedGetScale")
+
+export const autoscalerSuite: Suite = {
+  component: "horizontal-pod-autoscaler-controller",
+  prefix: "hpa",
+  process: controllerManager,
+  subject: autoscalers,
+  groups: {
+    metrics,
+    behavior,
+    watches: [
+      {
+        name: "An HPA whose minimum exceeds its target's replicas is added",
+        given: [target],
+        when: [autoscaler({ minReplicas: 3, maxReplicas: 3 })],
+        writes: [{ verb: "update", resource: "deployments/scale", does: "scales a Deployment" }],
+        lasts_ms: 20_000,
+        ends: scaledTo(3)
+      },
+      {
+        name: "An HPA's maximum falls below its target's replicas",
+        given: [target, autoscaler({ minReplicas: 2, maxReplicas: 2 })],
+        when: [change(autoscalers, "web", { minReplicas: 1, maxReplicas: 1 })],
+        ends: scaledTo(1)
+      },
+      {
+        name: "An HPA is deleted, and its target is scaled",
+        given: [target, autoscaler({ minReplicas: 2, maxReplicas: 2 })],
+        when: [remove(autoscalers, "web"), after(relisted_ms, change("deployments", "web", { replicas: 3 }))],
+        lasts_ms: 20_000,
+        ends: scaledTo(3),
+        needsNoWork: true
+      },
+      { ...replaced({ says: "An HPA", given: [target], creation: ranging, lasts_ms: 20_000 }), ends: scaledTo(1) },
+      ...addedAndReplaced(withoutRequest).map((situation) => ({ ...situation, needsNoWork: true, ends: blocked })),
+      {
+        ...patched(
+          withoutRequest,
+          "leaves the target's selector and returns",
+          { metadata: { labels: labelled("other") } },
+          { metadata: { labels: labelled("web") } }
+        ),
+        needsNoWork: true,
+        ends: inactive("FailedGetResourceMetric")
+      },
+      { ...deleted(withoutRequest), ends: scaledTo(1) },
+      ...allChangesOf(definition, "gets a short name", { spec: { names: { shortNames: ["wd"] } } }).map(
+        (situation) => ({ ...situation, needsNoWork: true, ends: failsToGetScale })
+      )
+    ]
+  }
+}

@@ -1,0 +1,215 @@
+/** The cases of the ResourceQuota controller. */
+import type { SessionStep } from "#model/events/operations/sessions.ts"
+import {
+  after,
+  container,
+  create,
+  createPod,
+  type Fields,
+  get,
+  named,
+  remove,
+  type Steps
+} from "#properties/harness/engine/generators/sessions/steps.ts"
+import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import {
+  change,
+  claimSpec,
+  controllerManager,
+  counted,
+  manual,
+  patchStatus,
+  removeNow
+} from "#properties/harness/engine/suite/objects.ts"
+import type { Counts } from "#properties/harness/engine/suite/outcomes.ts"
+import { addedAndReplaced, patched, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
+import { reports, webPod } from "#properties/harness/engine/suite/components/shared/workloads.ts"
+
+const twoPods = [webPod("first"), webPod("second")]
+const quotas = "resourcequotas"
+const quota = create(quotas, named("all", { spec: { hard: { pods: "5", services: "2", "count/configmaps": "5" } } }))
+/** The controller counts these objects itself. After a charge by admission, a release may wait for the resync. */
+const limiting = (...objects: Steps): Steps => [...objects, after(2_000, quota)]
+const limited = limiting(...twoPods)
+const using = (used: Fields): Counts => counted(quotas, 1, { status: { used } })
+const service = create("services", named("web", { spec: { ports: [{ port: 80 }] } }))
+
+/** Admission refuses an object until the quota has a status. */
+const counting = [quota, after(2_000, get(quotas, "all"))]
+const settings: WatchedObject = {
+  says: "A ConfigMap",
+  given: counting,
+  creation: create("configmaps", named("settings"))
+}
+
+const podWith = (name: string, resources: Fields, spec: Fields = {}): SessionStep =>
+  createPod(name, manual({ containers: [container({ resources })], ...spec }))
+const counts = (name: string, objects: Steps, used: Fields, spec: Fields = {}): Situation => {
+  const hard = Object.fromEntries(Object.keys(used).map((key) => [key, "1Ti"]))
+  return { name, given: objects, when: [create(quotas, named("all", { spec: { hard, ...spec } }))], ends: using(used) }
+}
+
+const term = { topologyKey: "zone", labelSelector: {}, namespaces: ["other"] }
+/** Each scope has another number of these pods than its opposite. */
+const mixedPods = [
+  podWith("plain", {}),
+  podWith("requesting", { requests: { cpu: "1" } }),
+  podWith("limited-in-time", {}, { activeDeadlineSeconds: 3_600 }),
+  podWith("critical", {}, { priorityClassName: "system-node-critical" }),
+  podWith("across", {}, { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } })
+]
+const podsByScope = {
+  BestEffort: "4",
+  NotBestEffort: "1",
+  Terminating: "1",
+  NotTerminating: "4",
+  PriorityClass: "1",
+  CrossNamespacePodAffinity: "1"
+}
+const claim = (name: string, spec: Fields): SessionStep =>
+  create("persistentvolumeclaims", named(name, { spec: { ...claimSpec, ...spec } }))
+const claims = [
+  claim("fast", { storageClassName: "fast", volumeAttributesClassName: "gold" }),
+  claim("slow", { storageClassName: "slow" })
+]
+const exposed = (name: string, spec: Fields): SessionStep =>
+  create(
+    "services",
+    named(name, { spec: { ports: [80, 81].map((port) => ({ name: `port-${port}`, port })), ...spec } })
+  )
+const initContainer = (name: string, cpu: string, rest: Fields = {}): Fields =>
+  container({ name, resources: { requests: { cpu } }, ...rest })
+
+/** Source: pkg/quota/v1/evaluator/core, v1.36. */
+const usage: ReadonlyArray<Situation> = [
+  ...Object.entries(podsByScope).map(([scope, pods]) =>
+    counts(`A quota has the scope ${scope}`, mixedPods, { pods }, { scopes: [scope] })
+  ),
+  ...Object.entries({ In: "1", NotIn: "4" }).map(([operator, pods]) =>
+    counts(
+      `A scopeSelector has the operator ${operator}`,
+      mixedPods,
+      { pods },
+      {
+        scopeSelector: {
+          matchExpressions: [{ scopeName: "PriorityClass", operator, values: ["system-node-critical"] }]
+        }
+      }
+    )
+  ),
+  counts("A quota has two scopes", mixedPods, { pods: "3" }, { scopes: ["BestEffort", "NotTerminating"] }),
+  counts(
+    "A quota has the scope VolumeAttributesClass",
+    claims,
+    { persistentvolumeclaims: "1" },
+    { scopes: ["VolumeAttributesClass"] }
+  ),
+  counts("Storage is counted in all, and by its class", claims, {
+    "requests.storage": "2Gi",
+    "fast.storageclass.storage.k8s.io/requests.storage": "1Gi"
+  }),
+  counts(
+    "Requests and limits in different notations add up",
+    [
+      podWith("first", { requests: { cpu: "0.5", memory: "1024Mi" }, limits: { cpu: "2" } }),
+      podWith("second", { limits: { cpu: "1500m", memory: "1Gi", "example.com/gpu": "1" } })
+    ],
+    { cpu: "2", "requests.memory": "2Gi", "limits.cpu": "3500m", "requests.example.com/gpu": "1" }
+  ),
+  counts(
+    "A sidecar adds to the init container after it",
+    [
+      podWith(
+        "pod",
+        { requests: { cpu: "1" } },
+        { initContainers: [initContainer("sidecar", "2", { restartPolicy: "Always" }), initContainer("init", "4")] }
+      )
+    ],
+    { "requests.cpu": "6" }
+  ),
+  ...["Succeeded", "Failed"].map((phase) =>
+    counts(
+      `A pod that has ${phase} counts only as an object`,
+      [podWith("pod", { requests: { cpu: "1" } }), patchStatus("pods", "pod", { phase })],
+      { pods: "0", cpu: "0", "count/pods": "1" }
+    )
+  ),
+  counts(
+    "Node ports are counted, except those that a load balancer does without",
+    [
+      exposed("ports", { type: "NodePort" }),
+      exposed("balanced", { type: "LoadBalancer", allocateLoadBalancerNodePorts: false })
+    ],
+    { "services.nodeports": "2", "services.loadbalancers": "1" }
+  )
+]
+
+/** Admission has charged the object. A namesake may stay charged twice until the resync. */
+const charged =
+  (name: string) =>
+  (situation: Situation): Situation => ({
+    ...situation,
+    needsNoWork: true,
+    ends: using({ [name]: { $min: 1, $max: 2 } })
+  })
+
+export const quotaSuite: Suite = {
+  component: "resourcequota-controller",
+  prefix: "quota",
+  process: controllerManager,
+  subject: quotas,
+  groups: {
+    usage,
+    watches: [
+      {
+        name: "A quota is added",
+        given: twoPods,
+        when: [quota],
+        writes: [reports(quotas)],
+        ends: using({ pods: "2" })
+      },
+      {
+        name: "A quota's limit changes",
+        given: limited,
+        when: [change(quotas, "all", { hard: { pods: "1" } })],
+        ends: counted(quotas, 1, { status: { hard: { pods: "1" }, used: { pods: "2" } } })
+      },
+      {
+        name: "A quota is replaced by a namesake",
+        given: limited,
+        when: [remove(quotas, "all"), quota],
+        ends: using({ pods: "2" })
+      },
+      {
+        name: "A pod ends",
+        given: limited,
+        when: [change("pods", "first", { activeDeadlineSeconds: 1 })],
+        lasts_ms: 8_000,
+        ends: using({ pods: "1" })
+      },
+      { name: "A pod is deleted", given: limited, when: [removeNow("pods", "first")], ends: using({ pods: "1" }) },
+      {
+        name: "A ConfigMap is deleted",
+        given: limiting(create("configmaps", named("settings"))),
+        when: [remove("configmaps", "settings")],
+        ends: using({ "count/configmaps": "0" })
+      },
+      {
+        name: "A quota that another quota counts is deleted",
+        given: [quota, after(2_000, create(quotas, named("quotas", { spec: { hard: { resourcequotas: "5" } } })))],
+        when: [remove(quotas, "all")],
+        ends: using({ resourcequotas: "1" })
+      },
+      {
+        name: "A Service is deleted",
+        given: limiting(service),
+        when: [remove("services", "web")],
+        ends: using({ services: "0" })
+      },
+      ...addedAndReplaced({ says: "A pod", given: counting, creation: webPod("first") }).map(charged("pods")),
+      ...[...addedAndReplaced(settings), patched(settings, "changes", { data: { key: "value" } })].map(
+        charged("count/configmaps")
+      )
+    ]
+  }
+}
