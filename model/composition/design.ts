@@ -1,15 +1,16 @@
 /** Puts a user's own design into a scope of the rules: a custom resource, a controller, or a changed rule. */
+import leven from "leven"
 import type { AnyStateMachine, EventFromLogic } from "xstate"
 import type { Cache } from "#model/caches.ts"
-import { type Mover, moverOf, type Observed, type Steps } from "#model/composition/mover.ts"
+import type { Mover, Observed } from "#model/composition/mover.ts"
 import { type CustomKind, type CustomObject, isCustomKind } from "#model/composition/requests.ts"
-import { type Condition, type DescribedGuard, guardOf } from "#model/described.ts"
+import type { Condition } from "#model/described.ts"
 import { type ChartMemory, initialMemoryOf, syncFor } from "#model/internal/chart-steps.ts"
 import { metadataOf, referenceTo } from "#model/internal/new-objects.ts"
+import { withReplaced } from "#model/internal/replaced-conditions.ts"
 import type { ApiObject, Objects, Resource } from "#model/kinds.ts"
 import type { GivenPodSpec, Pod } from "#model/objects/pod.ts"
 import { defaultPodSpec, qosClassOf } from "#model/objects/pod/defaults.ts"
-import type { AnyWrite } from "#model/specification.ts"
 
 /** The metadata of a new object in the namespace `default`. It needs a name or a generateName. */
 interface Identity extends Partial<Pick<Pod["metadata"], "annotations" | "finalizers" | "labels">> {
@@ -106,29 +107,16 @@ export const controller = <Of extends Subjects, Chart extends AnyStateMachine>(g
   }
 }
 
-const replacedIn = (chart: AnyStateMachine, name: string, condition: Condition<never, never>): AnyStateMachine => {
-  const guards = Object.entries(chart.implementations.guards as Record<string, Partial<DescribedGuard<never, never>>>)
-  const replaced = guards.flatMap(([guard, { rule = {} }]) =>
-    name in rule ? [[guard, guardOf({ ...rule, [name]: condition })] as const] : []
-  )
-  return chart.provide({ guards: Object.fromEntries(replaced) })
-}
-
 /** Replaces the condition of this name in the movers' rules. A mover waits while its new rules allow no write. */
 export const withCondition = <View, Write>(
   movers: ReadonlyArray<Mover>,
   name: string,
   condition: Condition<View, Write>
 ): ReadonlyArray<Mover> => {
-  const known = new Set(movers.flatMap(({ conditions = [] }) => [...conditions]))
-  if (!known.has(name)) {
-    throw new Error(`no rule has the condition "${name}"; the conditions are ${[...known].toSorted().join(", ")}`)
-  }
-  return movers.map((mover) => {
-    if (mover.conditions?.has(name) !== true) return mover
-    // Only `moverOf` gives a mover conditions, and it keeps the fields of its argument.
-    const steps = mover as Mover & Steps<unknown, AnyWrite>
-    const chart = replacedIn(steps.specification.chart, name, condition)
-    return moverOf({ ...steps, specification: { ...steps.specification, chart }, isWaiting: () => true })
-  })
+  const has = ({ conditions }: Mover): boolean => conditions?.has(name) === true
+  if (movers.some(has)) return movers.map((mover) => (has(mover) ? withReplaced(mover, name, condition) : mover))
+  const known = movers.flatMap((mover) => Array.from(mover.conditions ?? [], (other) => ({ mover, other })))
+  const [nearest] = known.toSorted((a, b) => leven(a.other, name) - leven(b.other, name))
+  const hint = nearest === undefined ? "" : `; the nearest is "${nearest.other}" of ${nearest.mover.name}`
+  throw new Error(`no rule has the condition "${name}"${hint}`)
 }

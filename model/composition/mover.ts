@@ -61,6 +61,8 @@ export interface Mover {
   /** The names of the conditions in its rules. */
   readonly conditions?: ReadonlySet<string>
   readonly without?: (condition: string) => Mover
+  /** Set by `withCondition`: what each new condition requires, and the mover without them. */
+  readonly replaced?: { readonly conditions: Readonly<Record<string, string>>; readonly original: Mover }
 }
 
 export interface Steps<View, Write extends AnyWrite> extends Omit<Mover, "conditions" | "syncs" | "without"> {

@@ -59,7 +59,7 @@ const emittedBy = (actions: ReadonlyArray<ExecutedAction>): ReadonlyArray<AnyEve
     const { delay, event } = Object(params) as { readonly delay?: number; readonly event: AnyEventObject }
     if (type === "xstate.emit") return [event]
     if (type === "xstate.raise" && delay === undefined) return []
-    throw new Error(`the action ${type} is no assign, emit or immediate raise`)
+    throw new Error(`the action ${type} is not defined in setup, or is no assign, emit or immediate raise`)
   })
 
 /** An eviction that a PDB forbids has no request. */
@@ -78,7 +78,9 @@ const valueText = (value: StateValue): string => (typeof value === "string" ? va
 
 const described = (cause: string, before: ChartMemory, after: AnyMachineSnapshot): Pick<Sync, "memory" | "says"> => {
   const move = equal(before.value, after.value) ? "" : ` (${valueText(before.value)} -> ${valueText(after.value)})`
-  return { memory: memoryOf(after), says: cause + move }
+  const memory = memoryOf(after)
+  const context = equal(before.context, memory.context) ? "" : `; its context is ${JSON.stringify(memory.context)}`
+  return { memory, says: cause + move + context }
 }
 
 export const initialMemoryOf = (chart: AnyStateMachine): ChartMemory => {

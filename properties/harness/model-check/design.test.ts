@@ -11,6 +11,7 @@ import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { runBlocking } from "#properties/harness/engine/processes/slices.ts"
 import { searchRules } from "#properties/harness/engine/search/composition.ts"
 import { pathStepText } from "#properties/harness/engine/search/composition/turns.ts"
+import { searchRuleScope } from "#properties/harness/model-check/rule-scopes.ts"
 import { checkedRuleScope } from "#properties/harness/model-check/user-scope.ts"
 
 const descheduler = await import(packageFile("examples/scope/descheduler.ts"))
@@ -155,13 +156,34 @@ it("a replaced rule decides the steps", () => {
   expect(outcomeOf({ objects, properties, movers })).toBe("held")
   const replaced = withCondition(movers, "hasHighestScore", onlySecond)
   expect(outcomeOf({ objects, properties, movers: replaced })).toMatch(/^never/)
-  expect(() => withCondition(movers, "hasBestScore", onlySecond)).toThrow(/the conditions are .*hasHighestScore/)
+  expect(() => withCondition(movers, "hasBestScore", onlySecond)).toThrow('"hasHighestScore" of the scheduler')
+})
+
+describe("a filter that ignores cordons", () => {
+  const scopeOn = (nodes) => {
+    const objects = [...nodes, deploymentWith({ replicas: 1 })]
+    const movers = withCondition(moversFor(objects), "respectsCordon", { requires: "nothing", holds: () => true })
+    return { objects, movers, sequences: [], properties: [never(({ pods }) => pods.by("node", "a1").length > 0)] }
+  }
+  const [first, second] = nodesIn("ab")
+  const cordoned = { ...first, spec: { unschedulable: true } }
+
+  it("makes a cordoned node feasible, with or without another one", () => {
+    expect(outcomeOf(scopeOn([cordoned]))).toMatch(/^never/)
+    expect(outcomeOf(scopeOn([cordoned, second]))).toMatch(/^never/)
+  })
+
+  it("is reported if it changes no step", () => {
+    const ineffectiveOn = (nodes) =>
+      runBlocking(searchRuleScope({ ...scopeOn(nodes), properties: [settles] }, {})).ineffective
+    expect([ineffectiveOn([first, second]), ineffectiveOn([cordoned])]).toEqual([["respectsCordon"], undefined])
+  })
 })
 
 it.each([
   ["emits two requests", increment, { on: { sync: { actions: [send, send] } } }],
   ['no state of its chart has the event "sync"', increment, { on: { sink: { actions: send } } }],
-  ["the action sned is no assign", increment, { on: { sync: { actions: "sned" } } }],
+  ["the action sned is not defined", increment, { on: { sync: { actions: "sned" } } }],
   ["uses after", increment, { after: { 10: { actions: send } } }],
   ["plain JSON", increment, { on: { sync: { actions: assign({ seen: () => new Set() }) } } }],
   ['it emits "apply"', (_, target) => ({ type: "apply", target })],

@@ -2,15 +2,17 @@
 import { abstractions } from "#model/composition/scope.ts"
 import { count, plural } from "#properties/harness/engine/counts.ts"
 import { type Claim, type Finding, findingOf, listed, type Report } from "#properties/harness/engine/report/report.ts"
-import { type Report as SearchResult, render, type Verdict } from "#properties/harness/engine/search.ts"
+import { render, type Verdict } from "#properties/harness/engine/search.ts"
+import type { RuleReport } from "#properties/harness/model-check/rule-scopes.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
-export interface Searched extends SearchResult {
+export interface Searched extends RuleReport {
   /** `page` is the file in which the viewer shows the counterexample. */
   readonly verdicts: ReadonlyArray<Verdict & { readonly page?: string | undefined }>
   readonly seconds: number
   /** For a scope of the rules: what it is about, and its bounds. */
   readonly bounds?: string | undefined
+  readonly replacedRules?: ReadonlyArray<string>
   /** For a deprecated scope: the one that replaces it. */
   readonly replacedBy?: string | undefined
 }
@@ -33,7 +35,13 @@ const scopeFact = (searched: Searched): Fact => {
     ({ id, kind, sentence, verdict }) =>
       `${words[verdict].padEnd(12)}  ${kind.padEnd(9)}  ${id === sentence ? "" : `${id}: `}${sentence}`
   )
-  return ["Scope", parts.join("; "), ...(bounds === undefined ? [] : [bounds]), ...lines]
+  return [
+    "Scope",
+    parts.join("; "),
+    ...(bounds === undefined ? [] : [bounds]),
+    ...(searched.replacedRules ?? []),
+    ...lines
+  ]
 }
 
 const claimsOf = ({ scope, states, verdicts }: Searched): ReadonlyArray<Claim> =>
@@ -82,13 +90,22 @@ export const modelReport = (searched: ReadonlyArray<Searched>, file: string | un
   const findings = searched.flatMap(findingsOf)
   const unknown = searched.flatMap(({ verdicts }) => verdicts).filter(({ verdict }) => verdict === "unknown").length
   const isUndecided = unknown > 0 && findings.length === 0
+  const ofIneffective = searched.flatMap(({ ineffective = [], scope }) =>
+    ineffective.map((name) => `the replaced condition ${name} changes no step in the scope ${scope}`)
+  )
+  const exception = searched.some(({ replacedRules = [] }) => replacedRules.length > 0)
+    ? ["a replaced condition takes precedence over these"]
+    : []
   return {
     claims: searched.flatMap(claimsOf),
     findings,
-    undecided: isUndecided ? [`the search could not decide ${plural(unknown, "property", "properties")}`] : [],
+    undecided: [
+      ...(isUndecided ? [`the search could not decide ${plural(unknown, "property", "properties")}`] : []),
+      ...ofIneffective
+    ],
     facts: [
       ...searched.map(scopeFact),
-      ...listed("Abstracted", searched.some(({ bounds }) => bounds) ? abstractions : [])
+      ...listed("Abstracted", searched.some(({ bounds }) => bounds) ? [...abstractions, ...exception] : [])
     ],
     statistics: { runs: searched.length },
     input: file,

@@ -1,5 +1,7 @@
 /** Searches a scope of the components' rules, and gives its result the form that the scopes of charts have. */
+import type { Mover } from "#model/composition/mover.ts"
 import type { RuleProperty, RuleScope } from "#model/composition/scope.ts"
+import { equal } from "#model/objects/equality.ts"
 import type { Sliced } from "#properties/harness/engine/processes/slices.ts"
 import type { Counterexample, Report, Verdict } from "#properties/harness/engine/search.ts"
 import {
@@ -34,14 +36,45 @@ export const boundsText = ({ crashes = 0, lag = {}, objects, without }: RuleScop
   const lags = Object.entries(lag).map(([process, commits]) => `${process} ${commits}`)
   return [
     `nodes: ${objects.filter(({ kind }) => kind === "Node").length}`,
-    lags.length === 0 ? "fresh views" : `commits behind: ${lags.join(", ")}`,
+    lags.length === 0 ? "fresh views" : `lag: ${lags.join(", ")}`,
     ...(crashes > 0 ? [`crashes: ${crashes}`] : []),
     ...(without === undefined ? [] : [`without ${without}`])
   ].join("; ")
 }
 
-export function* searchRuleScope(scope: RuleScope, options: RuleSearchOptions): Sliced<Report> {
-  const { end, states, transitions, verdicts } = yield* searchRules(scope, options)
+export const replacedLines = ({ movers }: RuleScope): ReadonlyArray<string> =>
+  movers.flatMap(({ name, replaced }) =>
+    Object.entries(replaced?.conditions ?? {}).map(([key, text]) => `replaced: ${key} of ${name} requires that ${text}`)
+  )
+
+/** Adds the mover's replaced conditions to `effective` once its steps differ from those of the original. */
+const compared = (mover: Mover, effective: Set<string>): Mover => {
+  const { replaced } = mover
+  if (replaced === undefined) return mover
+  const names = Object.keys(replaced.conditions)
+  return {
+    ...mover,
+    without: (condition) => compared(mover.without!(condition), effective),
+    syncs: (objects, subject) => {
+      const syncs = [...mover.syncs(objects, subject)]
+      const isOpen = names.some((name) => !effective.has(name))
+      if (isOpen && !equal(syncs, [...replaced.original.syncs(objects, subject)])) {
+        for (const name of names) effective.add(name)
+      }
+      return syncs
+    }
+  }
+}
+
+export interface RuleReport extends Report {
+  /** The replaced conditions that changed no step of a complete search, which therefore says nothing about them. */
+  readonly ineffective?: ReadonlyArray<string>
+}
+
+export function* searchRuleScope(scope: RuleScope, options: RuleSearchOptions): Sliced<RuleReport> {
+  const effective = new Set<string>()
+  const movers = scope.movers.map((mover) => compared(mover, effective))
+  const { end, states, transitions, verdicts } = yield* searchRules({ ...scope, movers }, options)
   const complete = end === "complete"
   const described = verdicts.map(({ premises, property, violation }): Verdict => {
     const { id, says } = property
@@ -52,5 +85,8 @@ export function* searchRuleScope(scope: RuleScope, options: RuleSearchOptions): 
       ? { ...known, verdict: premises > 0 ? "holds" : "unknown", premises }
       : { ...known, verdict: "unknown" }
   })
-  return { scope: scope.name, states, transitions, cut: 0, tables: {}, verdicts: described, complete }
+  const report = { scope: scope.name, states, transitions, cut: 0, tables: {}, verdicts: described, complete }
+  const replaced = new Set(movers.flatMap((mover) => Object.keys(mover.replaced?.conditions ?? {})))
+  const ineffective = [...replaced].filter((name) => !effective.has(name))
+  return complete && ineffective.length > 0 ? { ...report, ineffective } : report
 }

@@ -1,4 +1,5 @@
 /** plimsoll model-check: searches every reachable state of a scope of the model. */
+import { resolve } from "node:path"
 import { scopes as chartScopes, successors } from "#model/cluster.ts"
 import type { Scope } from "#model/cluster/scope.ts"
 import { ruleScopes } from "#model/composition.ts"
@@ -13,7 +14,7 @@ import { BadInput, writeText } from "#properties/harness/engine/report/outcome.t
 import type { Report } from "#properties/harness/engine/report/report.ts"
 import { writePage } from "#properties/harness/engine/report/write-pages.ts"
 import { type Report as SearchResult, slicedSearch } from "#properties/harness/engine/search.ts"
-import { boundsText, isRuleScope, searchRuleScope } from "#properties/harness/model-check/rule-scopes.ts"
+import { boundsText, isRuleScope, replacedLines, searchRuleScope } from "#properties/harness/model-check/rule-scopes.ts"
 import { checkedRuleScope, checkedScope, isScope } from "#properties/harness/model-check/user-scope.ts"
 
 type AnyScope = Scope | RuleScope
@@ -24,7 +25,6 @@ const scopesIn = async (file: string): Promise<ReadonlyArray<AnyScope>> => {
   const found = Object.values(await loadUserModule(file, "--file"))
     .flat()
     .filter((value) => isScope(value) || isRuleScope(value))
-    .map((scope) => (isRuleScope(scope) ? checkedRuleScope(scope, file) : checkedScope(scope, file)))
   if (found.length > 0) return [...new Map(found.map((scope) => [scope.name, scope])).values()]
   throw new BadInput({
     message:
@@ -32,6 +32,18 @@ const scopesIn = async (file: string): Promise<ReadonlyArray<AnyScope>> => {
       "(the type Scope of plimsoll/model/cluster/scope.ts), or with name, says, objects, movers, sequences and " +
       "properties (the type RuleScope of plimsoll/model/composition/scope.ts)"
   })
+}
+
+const checked = (scope: AnyScope, file: string | undefined): AnyScope => {
+  if (file === undefined) return scope
+  return isRuleScope(scope) ? checkedRuleScope(scope, file) : checkedScope(scope, file)
+}
+
+/** The line of the user's module in which the error was thrown, as " at line 7". */
+const placeOf = (error: unknown, file: string): string => {
+  if (!(error instanceof Error)) return ""
+  const line = Number.parseInt(error.stack?.split(`${resolve(file)}:`)[1] ?? "")
+  return placeOf(error.cause, file) || (Number.isNaN(line) ? "" : ` at line ${line}`)
 }
 
 const searchScope = async (
@@ -45,7 +57,8 @@ const searchScope = async (
     return await runYielding(isRuleScope(scope) ? searchRuleScope(scope, options) : slicedSearch(scope, options))
   } catch (error) {
     if (file === undefined) throw error
-    throw new BadInput({ message: `the scope ${scope.name} of ${file} threw an exception: ${String(error)}` })
+    const cause = String(error) + placeOf(error, file)
+    throw new BadInput({ message: `the scope ${scope.name} of ${file} threw an exception: ${cause}` })
   }
 }
 
@@ -62,7 +75,9 @@ const withPages = (scope: Scope, { verdicts }: SearchResult, { out }: ModeContex
 
 export const checkModel = async (flags: ModelCheckFlags, context: ModeContext): Promise<Report> => {
   const scopes = flags.file === undefined ? [...chartScopes, ...ruleScopes] : await scopesIn(flags.file)
-  const chosen = scopes.filter(({ name }) => flags.scope === undefined || name === flags.scope)
+  const chosen = scopes
+    .filter(({ name }) => flags.scope === undefined || name === flags.scope)
+    .map((scope) => checked(scope, flags.file))
   if (chosen.length === 0) {
     const names = scopes.map(({ name }) => name).join(", ")
     throw new BadInput({ message: `--scope ${flags.scope}: there is no such scope; the scopes are ${names}` })
@@ -76,7 +91,13 @@ export const checkModel = async (flags: ModelCheckFlags, context: ModeContext): 
     const began_ms = performance.now()
     const result = await searchScope(scope, flags, context.signal, onProgress)
     const seconds = (performance.now() - began_ms) / 1000
-    if (isRuleScope(scope)) searched.push({ ...result, seconds, bounds: `${scope.says}; ${boundsText(scope)}` })
+    if (isRuleScope(scope))
+      searched.push({
+        ...result,
+        seconds,
+        bounds: `${scope.says}; ${boundsText(scope)}`,
+        replacedRules: replacedLines(scope)
+      })
     else {
       const replacedBy = flags.file === undefined ? successors[scope.name] : undefined
       searched.push({ ...result, seconds, verdicts: withPages(scope, result, context), replacedBy })

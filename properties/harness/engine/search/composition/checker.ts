@@ -10,7 +10,7 @@ import type { RuleModel, State, Step } from "#properties/harness/engine/search/c
 import { goal, type Monitor, monitorOf } from "#properties/harness/engine/search/composition/monitors.ts"
 import { type PathStep, pathThrough } from "#properties/harness/engine/search/composition/path.ts"
 import { GraphBuilder } from "#properties/harness/engine/search/graph.ts"
-import { findUnfulfilled, waitingPathTo } from "#properties/harness/engine/search/liveness.ts"
+import { findUnfulfilled, type Graph, waitingPathTo } from "#properties/harness/engine/search/liveness.ts"
 
 export interface RuleViolation {
   readonly problem: string
@@ -50,6 +50,9 @@ const isHeapFull = (): boolean => {
   const { heap_size_limit, used_heap_size } = getHeapStatistics()
   return used_heap_size > 0.8 * heap_size_limit
 }
+
+const owesNothing = ({ actions, offsets }: Graph, state: number): boolean =>
+  actions.subarray(offsets[state], offsets[state + 1]).every((duty) => duty === noDuty)
 
 export class Checker {
   readonly #model: RuleModel
@@ -138,7 +141,10 @@ export class Checker {
       const graph = this.#graph.graph(count)
       const { lasso } = yield* findUnfulfilled(graph, this.#duties.all)
       if (lasso === undefined) continue
-      const [start, ...waiting] = waitingPathTo(graph, lasso.state)
+      const prefix = waitingPathTo(graph, lasso.state)
+      // A change or a crash after a deadlock is no part of its cause.
+      const deadlock = lasso.loop.length === 0 ? prefix.findIndex((state) => owesNothing(graph, state)) : prefix.length
+      const [start, ...waiting] = prefix.slice(0, deadlock + 1)
       const later = [...waiting, ...lasso.loop.map(({ to }) => to)].map((number) => this.#states[number]!)
       const states = [...this.#statesTo(start!), ...later]
       const problem = liveness.problem(states.at(-1)!, lasso.loop.length === 0)

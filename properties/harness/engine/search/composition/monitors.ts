@@ -1,6 +1,7 @@
 /** How each kind of property is checked in one state and its steps. */
 import type { Judgement } from "#model/composition/mover.ts"
 import type { LeadsToProperty, RuleProperty, StateProperty, UpdateProperty } from "#model/composition/scope.ts"
+import { isWaiting } from "#model/scheduler/view.ts"
 import type { OfState, RuleModel, State, Step } from "#properties/harness/engine/search/composition/model.ts"
 import type { Commit } from "#properties/harness/engine/search/composition/tables.ts"
 
@@ -76,8 +77,11 @@ const staysMonitor = (model: RuleModel, property: StateProperty): Monitor => {
 const leadsToMonitor = (model: RuleModel, property: LeadsToProperty): Monitor => {
   const markOf = model.ofState((moment) => (property.from(moment) ? premise : 0) | (property.to(moment) ? goal : 0))
   const marks: Array<number> = []
-  const problem: OfState<string> = (_, isQuiescent) =>
-    `${isQuiescent ? "no controller has a step left" : "the last steps repeat for ever"}, and the goal is not reached`
+  const problem = model.ofState(({ isQuiescent, objects }) => {
+    if (!isQuiescent) return "the last steps repeat for ever, and the goal is not reached"
+    const hint = objects.pods.all().some(isWaiting) ? "; a pod is not scheduled" : ""
+    return `no controller has a step left, and the goal is not reached${hint}`
+  })
   return {
     property,
     premises: 0,
