@@ -73,6 +73,22 @@ const duplicateEndpoints: Derive = (samples) => {
   ] as unknown as ReadonlyArray<Sample>
 }
 
+/** A slice's endpoints have hints, with and without a Service that asks for them. */
+const withHints: Derive = (samples) =>
+  ["create", "update"].flatMap((verb) => {
+    const endpointsOf = ({ write }: Sample): ReadonlyArray<JsonObject> =>
+      ((write?.["slice"] as JsonObject | undefined)?.["endpoints"] ?? []) as ReadonlyArray<JsonObject>
+    const sample = samples.find((one) => one.write?.["verb"] === verb && endpointsOf(one).length > 0)
+    if (sample === undefined) return []
+    const hinted = endpointsOf(sample).map((one) => ({ ...one, hints: { forZones: [{ name: one["zone"] ?? "a" }] } }))
+    return [undefined, "PreferSameZone"].map((distribution) =>
+      withFields(sample as Json, {
+        "write.slice.endpoints": hinted,
+        "view.service.spec.trafficDistribution": distribution
+      })
+    ) as unknown as ReadonlyArray<Sample>
+  })
+
 /** Each small cluster, by itself and with the choice of each of its nodes. */
 const smallClusters: Derive = () =>
   schedulerViews().flatMap(({ name, view }) => {
@@ -85,7 +101,7 @@ const smallClusters: Derive = () =>
 
 const derivations: Readonly<Record<string, ReadonlyArray<Derive>>> = {
   "disruption-controller-stale-conditions": [staleMark],
-  "endpointslice-controller": [duplicateEndpoints],
+  "endpointslice-controller": [duplicateEndpoints, withHints],
   scheduler: [smallClusters],
   "job-controller": [claims, changed(undefined, { "view.cached.owner.spec.managedBy": "example.com/queue" })],
   "replicaset-controller": [claims],

@@ -19,7 +19,8 @@ import {
   counted,
   manual,
   patchStatus,
-  removeNow
+  removeNow,
+  renamed
 } from "#properties/harness/engine/suite/objects.ts"
 import type { Counts } from "#properties/harness/engine/suite/outcomes.ts"
 import { addedAndReplaced, patched, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
@@ -146,11 +147,11 @@ const usage: ReadonlyArray<Situation> = [
 
 /** Admission has charged the object. A namesake may stay charged twice until the resync. */
 const charged =
-  (name: string) =>
+  (name: string, most: number) =>
   (situation: Situation): Situation => ({
     ...situation,
     needsNoWork: true,
-    ends: using({ [name]: { $min: 1, $max: 2 } })
+    ends: using({ [name]: { $min: 1, $max: most } })
   })
 
 export const quotaSuite: Suite = {
@@ -190,9 +191,10 @@ export const quotaSuite: Suite = {
       { name: "A pod is deleted", given: limited, when: [removeNow("pods", "first")], ends: using({ pods: "1" }) },
       {
         name: "A ConfigMap is deleted",
-        given: limiting(create("configmaps", named("settings"))),
-        when: [remove("configmaps", "settings")],
-        ends: using({ "count/configmaps": "0" })
+        // The namespace may also have kube-root-ca.crt, so only two deletions show in the count for certain.
+        given: limiting(settings.creation, renamed("more", settings.creation)),
+        when: [remove("configmaps", "settings"), remove("configmaps", "more")],
+        ends: using({ "count/configmaps": { $max: 1 } })
       },
       {
         name: "A quota that another quota counts is deleted",
@@ -206,9 +208,9 @@ export const quotaSuite: Suite = {
         when: [remove("services", "web")],
         ends: using({ services: "0" })
       },
-      ...addedAndReplaced({ says: "A pod", given: counting, creation: webPod("first") }).map(charged("pods")),
+      ...addedAndReplaced({ says: "A pod", given: counting, creation: webPod("first") }).map(charged("pods", 2)),
       ...[...addedAndReplaced(settings), patched(settings, "changes", { data: { key: "value" } })].map(
-        charged("count/configmaps")
+        charged("count/configmaps", 3)
       )
     ]
   }
