@@ -21,6 +21,13 @@ it("each case states its end", () => {
   expect(all.filter(({ ends = [] }) => ends.length === 0).map(({ name }) => name)).toEqual([])
 })
 
+it("no case plays the same as another", () => {
+  const plays = all.map(({ cluster, component, faults, given, lasts_ms, operations, when, workers }) =>
+    JSON.stringify([component, given, when, faults, operations, cluster, workers, lasts_ms])
+  )
+  expect(new Set(plays).size).toBe(all.length)
+})
+
 it("each released id selects a case", () => {
   const released = readFileSync("traces/fixtures/releases/7246c98d/case-ids.txt", "utf8").trim().split(/\s/)
   const ids = new Set(all.map(({ id }) => id))

@@ -71,8 +71,10 @@ const withSecondSync = (suite: Suite, situation: Situation): Situation | undefin
 
 type Derived = Situation & { readonly family: Family }
 
+const watchOf = ({ resource }: Write): string => resource.split("/")[0]!
+
 const casesOfWrite = (suite: Suite, situation: Situation, write: Write): ReadonlyArray<Derived> => {
-  const { does, resource, verb } = write
+  const { does, verb } = write
   const failed = (name: string, faults: ReadonlyArray<CaseFault>, base = situation): Derived => ({
     ...base,
     family: "failed-writes",
@@ -101,14 +103,16 @@ const casesOfWrite = (suite: Suite, situation: Situation, write: Write): Readonl
   const twice = withSecondSync(suite, situation)
   if (twice === undefined) return cases
   const duringBackOff = `The request that ${does} fails for seconds, and an object changes during the back-off`
+  cases.push(failed(duringBackOff, failing(suite, write, "error", held_ms), twice))
+  // One held watch hides all writes of its resource.
+  if (situation.writes!.find((other) => watchOf(other) === watchOf(write)) !== write) return cases
   return [
     ...cases,
-    failed(duringBackOff, failing(suite, write, "error", held_ms), twice),
     {
       ...twice,
       family: "stale-caches",
       name: `A second sync begins before the watch shows the request that ${does}`,
-      faults: [heldWatch(suite.process, resource.split("/")[0]!)]
+      faults: [heldWatch(suite.process, watchOf(write))]
     }
   ]
 }

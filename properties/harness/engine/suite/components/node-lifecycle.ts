@@ -354,5 +354,6 @@ export const nodeLifecycleSuite: Suite = {
   prefix: "node",
   process: controllerManager,
   subject: "pods",
+  retired: { "node-5e9267": "node-c69549" },
   groups: { eviction, conditions, heartbeats, watches }
 }

@@ -87,6 +87,7 @@ export const podCollectorSuite: Suite = {
   prefix: "pod-gc",
   process: controllerManager,
   subject: "pods",
+  retired: { "pod-gc-786f2d": "pod-gc-dea217" },
   groups: {
     phases,
     watches: [

@@ -151,6 +151,7 @@ export const binderSuite: Suite = {
   component: "persistentvolume-binder-controller",
   prefix: "binder",
   subject: claims,
+  retired: { "binder-bf09f0": "binder-f6ac60" },
   groups: {
     matching,
     watches: [
