@@ -43,7 +43,7 @@ const subsetsOf = (service: Service, view: View): ReadonlyArray<object> => {
   const { metadata: { namespace }, spec: { ports: wanted = [], publishNotReadyAddresses } } = service
   const pods = view.of("pods").index("namespace", inNamespace)(namespace).filter((pod) =>
     selects(service, pod) && (publishNotReadyAddresses === true || pod.metadata.deletionTimestamp === undefined))
-  const { groups } = groupsOf(service, pods, (node) => view.of("nodes").get(node))
+  const { groups } = groupsOf(service, pods)
   return [...groups].toSorted(([a], [b]) => a < b ? -1 : 1).flatMap(([, group]) => {
     const endpoints = [...group.endpoints.values()]
     const ports = group.ports.map(({ name, ...port }) => name ? { name, ...port } : port)
@@ -64,7 +64,6 @@ const writer = make<"services">(name, {
   also: {
     pods: (pod, view, _, before = pod) => view.of("services").index("namespace", inNamespace)(pod.metadata.namespace)
       .filter((service) => selects(service, pod) || selects(service, before)).map(keyOf),
-    nodes: () => [],
     [resource as never]: (endpoints: ApiObject) => [keyOf(endpoints)]
   },
   act: (sync, { object: service, view }, { client }) => Effect.gen(function*() {

@@ -69,7 +69,7 @@ const endpointOf = (service: Service, pod: Pod, node: Node | undefined, family: 
 
 /** Groups the endpoints by ports. `podsWithoutNode` lists the pods that were skipped because their Node is unknown. */
 export const groupsOf = (
-  service: Service, pods: Iterable<Pod>, nodeOf: (name: string) => Node | undefined
+  service: Service, pods: Iterable<Pod>, nodeOf?: (name: string) => Node | undefined
 ): { readonly groups: ReadonlyMap<string, Group>; readonly podsWithoutNode: ReadonlyArray<Pod> } => {
   const family = familyOf(service)
   const groups = new Map<string, Group>()
@@ -80,8 +80,8 @@ export const groupsOf = (
     const key = keyOfPorts(ports)
     let group = groups.get(key)
     if (group === undefined) groups.set(key, group = { ports, endpoints: new Map() })
-    const node = nodeOf(pod.spec.nodeName ?? "")
-    if (node === undefined && service.spec.publishNotReadyAddresses !== true) {
+    const node = nodeOf?.(pod.spec.nodeName ?? "")
+    if (nodeOf !== undefined && node === undefined && service.spec.publishNotReadyAddresses !== true) {
       podsWithoutNode.push(pod)
       continue
     }

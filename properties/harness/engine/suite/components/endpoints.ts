@@ -27,7 +27,13 @@ import {
   slowToStop,
   unschedulable
 } from "#properties/harness/engine/suite/objects.ts"
-import { countedItems, type Counts, throughout, withDeleted } from "#properties/harness/engine/suite/outcomes.ts"
+import {
+  countedItems,
+  sometime,
+  type Counts,
+  throughout,
+  withDeleted
+} from "#properties/harness/engine/suite/outcomes.ts"
 import { firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
 import {
   byName,
@@ -89,6 +95,12 @@ const listing: ReadonlyArray<Situation> = [
     when: [service()],
     ends: addresses(0)
   })),
+  {
+    name: "A pod whose Node does not exist is listed",
+    given: [service(), ...podWithAddress("lost", own("node"), "192.0.2.12")],
+    timeline: sometime(addresses(0, 1), { until_ms: 10_000 }),
+    ends: counted(resource, 1)
+  },
   {
     name: "A headless Service without ports lists its pod with its hostname",
     given: [service({ clusterIP: "None", ports: [] }), pod("web-0", withHostname("web"))],
