@@ -6,7 +6,8 @@ import type { Names } from "#traces/names.ts"
 /** "a.b" for a nested state, "x: a.b, y: c" for parallel regions. */
 export const stateText = (state: StateValue): string => {
   if (typeof state === "string") return state
-  const keys = Object.keys(state)
+  // A region has no state if the chart lacks the object's value, such as the pod phase Unknown.
+  const keys = Object.keys(state).filter((key) => state[key] !== undefined)
   if (keys.length === 1) return `${keys[0]}.${stateText(state[keys[0]!]!)}`
   return keys.map((key) => `${key}: ${stateText(state[key]!)}`).join(", ")
 }
