@@ -31,6 +31,17 @@ const conflictOverNode = 1 / 5 // ASSUMED: 14 syncs of 20 attempts then count as
 /** kube-scheduler's attempts to patch a pod's status if the server fails (PatchPodStatus, retry.DefaultBackoff). */
 export const patchAttempts = 4
 
+/**
+ * The attach-detach controller has no back-off for a Node's status. Its reconciler runs every 100 ms, and tries a failed
+ * patch twice in each pass (pkg/controller/volume/attachdetach/reconciler, v1.36).
+ */
+const nodePatchesPerSecond = 20
+
+interface SentWrite {
+  readonly object: string
+  readonly patchesNodeStatus: boolean
+}
+
 /** A token bucket that is refilled by time and by changes to other objects. */
 interface Bucket {
   tokens: number
@@ -60,7 +71,7 @@ export const isPreemptedMirror = (line: Line): boolean => {
 }
 
 /** The part of a failed attempt that does not count. The client's chart checks the wait after a Retry-After. */
-const refundOf = (history: History, line: Line, object: string): number => {
+const refundOf = (history: History, line: Line, { object, patchesNodeStatus }: SentWrite): number => {
   const { actor, event } = line
   if (event.type !== "request.answered") return 1
   if (event.code === 409 && object.startsWith("nodes/") && actor.split("/").includes("cloud-controller-manager")) {
@@ -68,6 +79,9 @@ const refundOf = (history: History, line: Line, object: string): number => {
   }
   const isScheduler = actor === relayOf("scheduler") || componentOf(actor) === "scheduler"
   if (event.code >= 500 && isScheduler && isUnboundPod(history, object)) return 1 - 1 / patchAttempts
+  const attachDetach = "persistentvolume-attach-detach-controller"
+  const isAttachDetach = actor === relayOf(attachDetach) && history.views.isExternal(attachDetach)
+  if (event.code >= 500 && isAttachDetach && patchesNodeStatus) return 1 - 1 / nodePatchesPerSecond
   return 0
 }
 
@@ -100,8 +114,8 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
   let all = 0
   /** The seq of the last user operation, which refills all buckets. */
   let operated = -1
-  /** The object of each request in flight. */
-  const sent = new ByActor<string>()
+  /** The requests in flight. */
+  const sent = new ByActor<SentWrite>()
   /** By object and process: the seq of its last change. */
   const lastChanges = new ByActor<number>()
 
@@ -138,12 +152,13 @@ const isBounded = (history: History): (line: Line) => MonitorResult => {
     else if (event.type === "process.crashed" || event.type === "process.stopped") {
       for (const memory of [buckets, sent]) memory.forget(event.process)
     } else if (event.type === "request.answered" || event.type === "request.postponed") {
-      const object = sent.take(actor, entity)
-      if (object !== undefined) buckets.get(actor, object)!.tokens += refundOf(history, line, object)
+      const write = sent.take(actor, entity)
+      if (write !== undefined) buckets.get(actor, write.object)!.tokens += refundOf(history, line, write)
     }
     if (event.type !== "request.sent" || event.verb === "create" || actor.startsWith("user/")) return undefined
     const object = `${event.resource}/${event.key}`
-    sent.set(actor, entity, object)
+    const patchesNodeStatus = event.verb === "patch" && event.resource === "nodes" && event.subresource === "status"
+    sent.set(actor, entity, { object, patchesNodeStatus })
     return countWrite(line, object)
   }
 }
