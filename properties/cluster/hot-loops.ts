@@ -32,8 +32,8 @@ const conflictOverNode = 1 / 5 // ASSUMED: 14 syncs of 20 attempts then count as
 export const patchAttempts = 4
 
 /**
- * The attach-detach controller has no back-off for a Node's status. Its reconciler runs every 100 ms, and tries a failed
- * patch twice in each pass (pkg/controller/volume/attachdetach/reconciler, v1.36).
+ * The attach-detach controller has no back-off for a Node's status. Its reconciler runs every 100 ms, and tries a
+ * failed patch twice in each pass (pkg/controller/volume/attachdetach/reconciler, v1.36).
  */
 const nodePatchesPerSecond = 20
 

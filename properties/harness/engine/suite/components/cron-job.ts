@@ -16,7 +16,13 @@ import {
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import { caseId, type Situation, type Suite } from "#properties/harness/engine/suite/case.ts"
 import { missedDeletion } from "#properties/harness/engine/suite/components/shared/missed-deletion.ts"
-import { creations, quotaOf, reports } from "#properties/harness/engine/suite/components/shared/workloads.ts"
+import {
+  controlledByOther,
+  creations,
+  otherOwner,
+  quotaOf,
+  reports
+} from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   change,
   controllerManager,
@@ -237,12 +243,12 @@ const changed = (name: string, given: Steps, when: Steps, rest: Partial<Situatio
 const forbidding = [cronJob({ concurrencyPolicy: "Forbid" })]
 
 /** As `kubectl create job --from` makes it. */
-const jobOfUser = (name: string, podSpec: Fields): SessionStep =>
+const jobOfUser = (name: string, podSpec: Fields, spec: Fields = {}): SessionStep =>
   create(
     "jobs",
     named(
       name,
-      { spec: { backoffLimit: 0, template: { spec: podSpec } } },
+      { spec: { backoffLimit: 0, template: { spec: podSpec }, ...spec } },
       { ownerReferences: [ownerReference("cron", { controller: true })] }
     )
   )
@@ -256,6 +262,15 @@ const startedByUser: WatchedObject = {
 
 const suspended = kept("cron", cronJob({ suspend: true, successfulJobsHistoryLimit: 1 }))
 const longAgo = "2020-01-01T00:00:00Z"
+
+/** No controller runs the Job, so the case chooses its start time. */
+const failedJob = (name: string, startTime: string): Steps => [
+  jobOfUser(name, endless, { managedBy: "example.com/other" }),
+  patchStatus("jobs", name, {
+    startTime,
+    conditions: ["FailureTarget", "Failed"].map((type) => ({ type, status: "True" }))
+  })
+]
 
 const history: ReadonlyArray<Situation> = [
   {
@@ -297,7 +312,32 @@ const history: ReadonlyArray<Situation> = [
   changed("A Job that has lost its owner still holds the next one up", forbidding, [jobs, disown("jobs", firstJob)], {
     needsNoWork: true,
     ends: [...started(0), ...active(1)]
-  })
+  }),
+  {
+    name: "Old Jobs are deleted by their start times, of which two are equal, and not by their creation",
+    given: [
+      kept("cron", cronJob({ suspend: true, failedJobsHistoryLimit: 3 })),
+      ...failedJob("first", "2021-01-01T00:00:00Z"),
+      ...failedJob("second", longAgo),
+      ...failedJob("third", longAgo)
+    ],
+    when: [edit({ failedJobsHistoryLimit: 1 })],
+    ends: [...hasJob("first"), ...counted("jobs", 1)]
+  },
+  {
+    name: "Finished Jobs of another controller, or of none, are not part of the history",
+    given: [
+      suspended,
+      otherOwner,
+      ...failedJob("theirs", longAgo),
+      patch("jobs", "theirs", { metadata: controlledByOther }),
+      ...failedJob("stray", longAgo),
+      disown("jobs", "stray"),
+      ...failedJob("own", longAgo)
+    ],
+    when: [edit({ failedJobsHistoryLimit: 0 })],
+    ends: [...["theirs", "stray"].flatMap(hasJob), ...counted("jobs", 2)]
+  }
 ]
 
 const onTime = { timeline: firstBetween(52_000, 64_000, started(1)), ends: [...started(1), ...active(1)] }

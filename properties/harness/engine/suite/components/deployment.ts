@@ -31,10 +31,13 @@ import {
 import { lifeOf } from "#properties/harness/engine/suite/components/shared/workload-life.ts"
 import {
   brokenImage,
+  controlledByOther,
   creations,
   livePods,
+  otherOwner,
   reports,
   terminalPhases,
+  webPod,
   webPods,
   withImage,
   withoutOwner
@@ -247,6 +250,32 @@ const rollouts: ReadonlyArray<Situation> = [
     given: [deployment(), after(8_000, sets), remove(resource, "web", { propagationPolicy: "Background" })],
     when: [renamed(firstSet, create("replicasets", workload("other", { replicas: 0 }))), deployment()],
     ends: [...withStatus({ collisionCount: 1 }), ...rolledOut(2, "web:1"), ...withoutOwner("replicasets", 1)]
+  },
+  ...Object.entries({ Recreate: recreate, RollingUpdate: rolling(1, 0) }).map(([type, strategy]) => ({
+    name: `A ${type} rollout replaces the pods of two old ReplicaSets, and keeps an empty one`,
+    given: [orphanSet("empty", "web:0", 0), orphanSet("broken", brokenImage, 1), orphanSet("used", "web:3", 1)],
+    when: [deployment(strategy)],
+    ends: [...rolledOut(2, "web:1"), ...counted("replicasets", 3, { spec: { replicas: 0 } })]
+  })),
+  {
+    name: "Recreate neither waits for the pods of others, nor takes their removal for that of its own",
+    given: [
+      deployment(recreate, slowToStop),
+      otherOwner,
+      webPod("stays"),
+      webPod("stray"),
+      webPod("theirs", manual(), controlledByOther),
+      create("replicasets", workload("other", {}, manual()))
+    ],
+    when: [
+      rollOut(),
+      after(3_000, removeNow("pods", "stray")),
+      removeNow("pods", "theirs"),
+      change("replicasets", "other", { replicas: 0 }),
+      after(3_000, remove("replicasets", "other"))
+    ],
+    timeline: never(setOf("web:2", 2), { until_ms: 13_000 }),
+    ends: rolledOut(2, "web:2")
   }
 ]
 

@@ -25,7 +25,7 @@ import {
   withLabels,
   withPorts
 } from "#properties/harness/engine/suite/components/endpoint-slice/services.ts"
-import { watches } from "#properties/harness/engine/suite/components/endpoint-slice/watches.ts"
+import { terminatingSlices, watches } from "#properties/harness/engine/suite/components/endpoint-slice/watches.ts"
 import {
   after,
   container,
@@ -378,5 +378,5 @@ export const endpointSliceSuite: Suite = {
   prefix: "slice",
   process: controllerManager,
   subject: "services",
-  groups: { selection, endpoints, ports, slices: ofSlices, watches }
+  groups: { selection, endpoints, ports, slices: [...ofSlices, ...terminatingSlices], watches }
 }

@@ -63,6 +63,7 @@ import {
   throughout
 } from "#properties/harness/engine/suite/outcomes.ts"
 import { firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
+import { lead_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const counting: ReadonlyArray<Situation> = [
   {
@@ -188,6 +189,14 @@ const counting: ReadonlyArray<Situation> = [
     when: [after(60_000, editJob({ activeDeadlineSeconds: 1 }))],
     isAlone: true,
     ends: [...withCondition("Failed"), ...withStatus({ failed: 501 }), ...counted("pods", 0)]
+  },
+  {
+    name: "One pod more than the 500 that a sync counts succeeds while the process is down",
+    given: [job({ completions: 501, parallelism: 501 })],
+    when: later(60_000, ending(0, 501)),
+    faults: [{ type: "process.crash", at_ms: -lead_ms, process: controllerManager, restart_ms: 15_000 }],
+    isAlone: true,
+    ends: [...complete, ...withStatus({ succeeded: 501 })]
   }
 ]
 

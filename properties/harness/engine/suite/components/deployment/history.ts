@@ -9,7 +9,7 @@ import {
   podSpecWith,
   remove
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { Situation } from "#properties/harness/engine/suite/case.ts"
+import { caseId, type Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   annotated,
   deployment,
@@ -21,6 +21,7 @@ import {
   rolling,
   rollOut,
   setOf,
+  withCondition,
   withStatus
 } from "#properties/harness/engine/suite/components/deployment/steps.ts"
 import {
@@ -33,7 +34,7 @@ import {
   withImage
 } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import { counted, neverReady, range, renamed } from "#properties/harness/engine/suite/objects.ts"
-import { createdSince } from "#properties/harness/engine/suite/outcomes.ts"
+import { createdSince, never } from "#properties/harness/engine/suite/outcomes.ts"
 
 const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 const numbered = (name: string, revision: string): SessionStep =>
@@ -159,5 +160,20 @@ export const history: ReadonlyArray<Situation> = [
       ...setOf("web:2", 2),
       ...counted(resource, 2, { status: { replicas: 2, updatedReplicas: 2 } })
     ]
+  },
+  {
+    name: "One of two Deployments with one selector adopts an orphan ReplicaSet, and scales it down",
+    given: [deployment(), renamed("twin", deployment())],
+    when: [orphanSet("old", "web:0", 1)],
+    ends: [...setOf("web:0", 0), ...withImage(4, "web:1")]
+  },
+  {
+    name: "A rollout in a namespace that is being deleted reports no failure",
+    given: [deployment()],
+    when: [remove("namespaces", caseId), after(1_000, rollOut())],
+    needsNoWork: true,
+    lasts_ms: 20_000,
+    timeline: never(withCondition({ reason: "ReplicaSetCreateError" })),
+    ends: counted("replicasets", 0)
   }
 ]

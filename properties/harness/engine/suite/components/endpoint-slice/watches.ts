@@ -1,4 +1,5 @@
 /** The changes that the EndpointSlice controller must notice. */
+import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   after,
   create,
@@ -12,6 +13,7 @@ import {
 import type { Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   change,
+  controllerManager,
   counted,
   createNode,
   exiting,
@@ -58,6 +60,7 @@ import {
   withPorts
 } from "#properties/harness/engine/suite/components/endpoint-slice/services.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
+import { lead_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const update = { verb: "update", resource: slices, does: "updates a slice" } as const
 const otherPod = podOf("other", "other-0")
@@ -68,6 +71,42 @@ const changed = (name: string, spec: Fields, ends: Counts): Situation => ({
   when: [change("services", "web", spec)],
   ends
 })
+
+const noted = { metadata: { annotations: { note: "kept" } } }
+
+/** A needless write of the same content changes nothing, so a user's annotation makes it visible. */
+const syncsWithoutWork: ReadonlyArray<Situation> = Object.entries({
+  "A placeholder": [service()],
+  "The placeholder of a headless Service with labels": [service({ clusterIP: "None" }, { labels: { team: "shop" } })],
+  "A slice with endpoints": usual
+}).map(([says, given]) => ({
+  name: `${says} keeps a user's annotation through a sync without work`,
+  given: [...given, after(10_000, findSlices), patch(slices, firstSlice, noted)],
+  when: [patch("services", "web", noted)],
+  needsNoWork: true,
+  ends: counted(slices, 1, noted)
+}))
+
+const holdSlice = [after(8_000, findSlices), patch(slices, firstSlice, { metadata: held })]
+const notTerminating = { metadata: { deletionTimestamp: null } }
+const podOnPort = (name: string, port: number): SessionStep => pod(name, withContainerPorts(webPort(port)))
+
+/** No known defect exempts these ways in which a slice stays after its deletion. */
+export const terminatingSlices: ReadonlyArray<Situation> = [
+  {
+    name: "The controller deletes a slice that has a finalizer, and then a pod needs the same port again",
+    given: [byName, podOnPort("web-0", 8081), ...holdSlice, podOnPort("web-1", 8082)],
+    when: [removeNow("pods", "web-0"), after(10_000, podOnPort("web-2", 8081))],
+    ends: ["web-1", "web-2"].flatMap((name) => listed(1, { targetRef: { name } }, notTerminating))
+  },
+  {
+    name: "A user deletes a slice that has a finalizer while the process is down",
+    given: [...usual, ...holdSlice],
+    when: [remove(slices, firstSlice)],
+    faults: [{ type: "process.crash", at_ms: -lead_ms, process: controllerManager, restart_ms: 2_000 }],
+    ends: listed(2, {}, notTerminating)
+  }
+]
 
 export const watches: ReadonlyArray<Situation> = [
   { name: "A pod is added", given: usual, when: [pod("web-2")], ends: listsOnly("web-0", "web-1", "web-2") },
@@ -303,5 +342,6 @@ export const watches: ReadonlyArray<Situation> = [
       afterwards: podWithAddress("web-2", own("node"), "192.0.2.60")
     }),
     ends: listed(1, { zone: "zone-c" })
-  }
+  },
+  ...syncsWithoutWork
 ]

@@ -17,6 +17,7 @@ import {
   idle,
   job,
   lingers,
+  longAgo,
   runsOn,
   three,
   tracked,
@@ -224,5 +225,20 @@ export const failures: ReadonlyArray<Situation> = [
     when: [podsOf("work"), remove("pods", nthPod(0))],
     ends: withStatus(podReplacementPolicy === "Failed" ? { succeeded: 1, failed: 0 } : { succeeded: 0, failed: 1 }),
     lasts_ms: 15_000
-  }))
+  })),
+  {
+    name: "The back-off of pods without container statuses counts from the end of their readiness",
+    given: [job({ completions: 8, parallelism: 8, backoffLimit: 8 })],
+    when: [
+      activePods,
+      ...range(8).map((index) =>
+        patchStatus("pods", nthPod(index), {
+          phase: "Failed",
+          conditions: [{ type: "Ready", status: "False", lastTransitionTime: longAgo }]
+        })
+      )
+    ],
+    timeline: sometime(creations("pods", 8), { until_ms: 20_000 }),
+    ends: withStatus({ failed: 8, active: 8 })
+  }
 ]

@@ -1,5 +1,13 @@
 /** The cases about the finalizer with which a Job tracks its pods. */
-import { after, held, kept, nthPod, podsOf, remove } from "#properties/harness/engine/generators/sessions/steps.ts"
+import {
+  after,
+  held,
+  kept,
+  labelled,
+  nthPod,
+  podsOf,
+  remove
+} from "#properties/harness/engine/generators/sessions/steps.ts"
 import { caseId, type Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   complete,
@@ -8,6 +16,7 @@ import {
   idle,
   job,
   lingers,
+  longAgo,
   ownSelector,
   three,
   tracked,
@@ -20,12 +29,63 @@ import {
   creations,
   livePods,
   otherOwner,
-  touch
+  touch,
+  withoutOwner
 } from "#properties/harness/engine/suite/components/shared/workloads.ts"
-import { counted, disown, later, patchStatus, podOf, renamed } from "#properties/harness/engine/suite/objects.ts"
+import {
+  controllerManager,
+  counted,
+  disown,
+  later,
+  patchStatus,
+  podOf,
+  relabel,
+  renamed,
+  running
+} from "#properties/harness/engine/suite/objects.ts"
 import { createdBefore } from "#properties/harness/engine/suite/outcomes.ts"
+import { failingUpdates } from "#properties/harness/engine/suite/components/shared/failing-writes.ts"
+import { heldWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const leftOver = { finalizers: [trackingFinalizer] }
+
+const succeedsSlowly = running(
+  { kind: "server", stop_ms: 12_000 },
+  { restartPolicy: "Never", terminationGracePeriodSeconds: 30 }
+)
+const countedAsFailed = [...withCondition("Failed"), ...withStatus({ failed: 1, succeeded: 0 }), ...counted("pods", 0)]
+
+/** A Job lists a pod as uncounted, removes the pod's finalizer, and then counts it. Here the second step fails. */
+const changesDuringCounting: ReadonlyArray<Situation> = [
+  {
+    name: "A deleted pod succeeds",
+    given: [job({ backoffLimit: 0 }, succeedsSlowly)],
+    when: [podsOf("work"), remove("pods", nthPod(0))],
+    ends: countedAsFailed
+  },
+  {
+    name: "The pod of a Job that has exceeded its deadline succeeds",
+    given: [job({}, succeedsSlowly)],
+    when: [editJob({ activeDeadlineSeconds: 1 })],
+    ends: countedAsFailed
+  },
+  {
+    name: "A pod that has succeeded is deleted",
+    given: [job()],
+    when: [...ending(0), after(12_000, remove("pods", nthPod(0)))],
+    ends: [...complete, ...withStatus({ succeeded: 1, failed: 0 }), ...counted("pods", 0)]
+  },
+  {
+    name: "A Job is suspended after a success",
+    given: [job(three)],
+    when: [...ending(0), after(12_000, editJob({ suspend: true }))],
+    ends: [...withStatus({ succeeded: 1, failed: 0, active: 0 }), ...counted("pods", 1), ...tracked(0)]
+  }
+].map((situation) => ({
+  ...situation,
+  name: `${situation.name} while the removal of finalizers fails`,
+  faults: failingUpdates("pods", 20_000)
+}))
 
 export const finalizers: ReadonlyArray<Situation> = [
   {
@@ -109,5 +169,50 @@ export const finalizers: ReadonlyArray<Situation> = [
       ...withStatus({ failed: 3, active: 0 }),
       ...counted("pods", 0)
     ]
+  },
+  ...changesDuringCounting,
+  {
+    name: "A deleted pod of a complete Job that another controller manages keeps the tracking finalizer",
+    given: [
+      kept("owner", job({ managedBy: "example.com/other" })),
+      podOf("work", "theirs", idle, { ...leftOver, ...controlledByOther }),
+      patchStatus("jobs", "work", {
+        startTime: longAgo,
+        completionTime: longAgo,
+        conditions: ["SuccessCriteriaMet", "Complete"].map((type) => ({ type, status: "True" }))
+      })
+    ],
+    when: [remove("pods", "theirs")],
+    needsNoWork: true,
+    ends: tracked(1)
+  },
+  {
+    name: "A successful pod that two Jobs select counts for one of them",
+    given: [
+      job({ ...ownSelector, parallelism: 0 }),
+      renamed("twin", job({ ...ownSelector, parallelism: 0 })),
+      podOf("other", "stray", idle),
+      patchStatus("pods", "stray", { phase: "Succeeded" })
+    ],
+    when: [relabel("pods", "stray", labelled("work"))],
+    ends: [...withStatus({ succeeded: 1 }), ...withStatus({ succeeded: 0 }), ...tracked(0)]
+  },
+  {
+    name: "A Job's parallelism grows while its namespace is being deleted",
+    given: [job({ ...three, parallelism: 1 })],
+    when: [remove("namespaces", caseId), after(1_000, editJob({ parallelism: 3 }))],
+    lasts_ms: 20_000,
+    ends: counted("pods", 0)
+  },
+  {
+    name: "A Job adopts no pod once a namesake has replaced it, although the watch does not show that yet",
+    given: [job({ ...ownSelector, parallelism: 0 })],
+    when: [
+      remove("jobs", "work", { propagationPolicy: "Background" }),
+      job(),
+      after(500, podOf("work", "stray", idle))
+    ],
+    faults: [heldWatch(controllerManager, "jobs")],
+    ends: [...withoutOwner("pods", 1), ...livePods(1), ...tracked(1)]
   }
 ]

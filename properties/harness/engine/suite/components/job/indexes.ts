@@ -23,6 +23,7 @@ import {
   lingers,
   onCodes,
   onDisruption,
+  ownSelector,
   podsOfIndex,
   policyOf,
   ruled,
@@ -32,7 +33,15 @@ import {
   withStatus
 } from "#properties/harness/engine/suite/components/job/steps.ts"
 import { annotate, creations, livePods } from "#properties/harness/engine/suite/components/shared/workloads.ts"
-import { counted, exiting, later, range, renamed } from "#properties/harness/engine/suite/objects.ts"
+import {
+  counted,
+  exiting,
+  later,
+  patchStatus,
+  podOf,
+  range,
+  renamed
+} from "#properties/harness/engine/suite/objects.ts"
 import { type Counts, createdSince, firstBetween, sometime } from "#properties/harness/engine/suite/outcomes.ts"
 
 const perIndex = (limit: number, rest: Fields = {}): Fields => ({ ...indexed, backoffLimitPerIndex: limit, ...rest })
@@ -263,5 +272,20 @@ export const indexes: ReadonlyArray<Situation> = [
     ]),
     lasts_ms: 30_000,
     ends: withStatus({ active: 2, failed: 1 })
+  },
+  {
+    name: "An Indexed Job deletes an adopted pod that has annotations, but no index",
+    given: [podOf("work", "stray", idle, { annotations: { note: "kept" } })],
+    when: [job({ ...indexed, ...ownSelector })],
+    ends: [...counted("pods", 0, { metadata: { name: "stray" } }), ...withStatus({ active: 3, failed: 0 })]
+  },
+  {
+    name: "Two adopted pods of one index that failed without a failure count get one replacement",
+    given: ["first", "second"].flatMap((name) => [
+      podOf("work", name, idle, { annotations: { [indexKey]: "0" } }),
+      patchStatus("pods", name, { phase: "Failed" })
+    ]),
+    when: [job({ ...indexed, ...ownSelector, backoffLimitPerIndex: 3 })],
+    ends: [...withStatus({ active: 3, failed: 2 }), ...tracked(3)]
   }
 ]

@@ -87,4 +87,6 @@ export const tracked = (count: number): Counts =>
   counted("pods", count, { metadata: { finalizers: [trackingFinalizer] } })
 export const withInit = (spec: Fields): Fields => ({ ...spec, initContainers: [container({ name: "init" })] })
 
+export const longAgo = "2020-01-01T00:00:00Z"
+
 export const ownSelector = { manualSelector: true, selector: { matchLabels: labelled("work") } }

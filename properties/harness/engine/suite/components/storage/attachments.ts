@@ -27,6 +27,7 @@ import {
   later,
   own,
   patchStatus,
+  range,
   removeByForce,
   removeNow,
   renamed,
@@ -50,6 +51,7 @@ import {
 } from "#properties/harness/engine/suite/watched-objects.ts"
 import { expiredWatch, missedByWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 import { managedByController, outOfService } from "#model/objects/volume-constants.ts"
+import { failingUpdates } from "#properties/harness/engine/suite/components/shared/failing-writes.ts"
 
 const claims = "persistentvolumeclaims"
 const volumes = "persistentvolumes"
@@ -241,18 +243,75 @@ const forcedDetach: Situation = {
   ends: unlisted
 }
 
+const heartbeatPeriod_ms = 20_000
+const heartbeat = (index: number): SessionStep => {
+  const lastHeartbeatTime = `2020-01-01T00:${10 + index}:00Z`
+  return after(
+    heartbeatPeriod_ms,
+    patchStatus("nodes", a, { conditions: [{ type: "Ready", status: "True", lastHeartbeatTime }] })
+  )
+}
+const inUse_ms = 400_000
+
+/** The six minutes pass, but the reason for a forced detach has ended. */
+const avertedDetaches: ReadonlyArray<Situation> = [
+  {
+    name: "A Node that is ready again keeps a volume that it uses for more than six minutes",
+    when: [...range(inUse_ms / heartbeatPeriod_ms).map(heartbeat), patchStatus("nodes", a, { volumesInUse: null })],
+    ends: unlisted
+  },
+  {
+    name: "An unreachable Node keeps a volume that a pod needs again within six minutes",
+    when: [after(300_000, userOn(a))],
+    needsNoWork: true,
+    ends: listedOn(a)
+  }
+].map((situation) => ({
+  ...situation,
+  given: stillMounted,
+  when: [after(1, get("nodes", a)), ...situation.when],
+  timeline: throughout([...attachedTo(a), ...listedOn(a)], { until_ms: inUse_ms })
+}))
+
+/** The need for a volume changes again while the controller cannot report the first change. */
+const reversals: ReadonlyArray<Situation> = [
+  {
+    name: "A pod is deleted and added again",
+    given: attached,
+    when: [deletePod, after(5_000, userOn(a))],
+    needsNoWork: true,
+    ends: [...listedOn(a), ...attachedTo(a)]
+  },
+  {
+    name: "A pod is added and deleted again",
+    given: [node(a), provisioned],
+    when: [userOn(a), after(driver_ms, deletePod)],
+    needsNoWork: true,
+    ends: unlisted
+  }
+].map((situation) => ({
+  ...situation,
+  name: `${situation.name} while the updates of its Node's status fail`,
+  faults: failingUpdates("nodes/status", 15_000),
+  lasts_ms: 20_000
+}))
+
 /** Cases share a cluster only if their watches expire at the same time. */
 const change_ms = 25_000
 
-const situations = [...ofProvisionedVolume, ...ofStaticVolume].map((situation) => ({
+const atSharedTime = (situation: Situation): Situation => ({
   ...situation,
   when: later(change_ms - changeOf_ms(situation, 0), situation.when!)
-}))
+})
+
+const situations = [...ofProvisionedVolume, ...ofStaticVolume].map(atSharedTime)
 
 export const withoutKubelets: ReadonlyArray<Situation> = [
   ...situations,
   ...accessModes,
   forcedDetach,
+  ...avertedDetaches,
+  ...reversals.map(atSharedTime),
   ...situations
     .flatMap((situation) => missedByWatch(controllerManager, situation))
     .map((missed) => withOutcomeUnderFault({ ...missed, family: "expired-watches" }))
