@@ -73,10 +73,17 @@ export const passBegan_ms = (history: History): number => {
 export const exceedsThreshold = ({ limits }: History, { pods }: Stored, pod: Pod): boolean =>
   isOver(pod) && limits.terminatedPods_max > 0 && pods.all().filter(isOver).length > limits.terminatedPods_max
 
-/** True if some view allows the collector to collect a pod with this key now. It deletes by name alone. */
-export const mayCollect = (history: History, key: string): boolean => {
+/** A pass marks and deletes one pod after the other, with 20 requests a second (gcUnscheduledTerminating, v1.36). */
+const perPod_ms = 100
+
+/** For how long the other pods of a pass can have kept the pod with this key waiting. */
+const queued_ms = (history: History, key: string): number => {
+  const sizes = Array.from(history.now.pods.history(key), ({ revision }) => history.at(revision).pods.all().length)
+  return perPod_ms * (Math.max(1, ...sizes) - 1)
+}
+
+const mayCollectSince = (history: History, key: string, since_ms: number): boolean => {
   const { at_ms, now } = history
-  const since_ms = passBegan_ms(history)
   const views = history.views.between(clientOf(history), since_ms, at_ms)
   return views.versions("pods", key).some((pod) => {
     if (pod === undefined) return false
@@ -85,4 +92,10 @@ export const mayCollect = (history: History, key: string): boolean => {
     const rest = { pod, isNodeGone, exceedsThreshold: exceedsThreshold(history, now, pod), hasMarked: false }
     return views.versions("nodes", nodeName).some((node) => isCollectable({ ...rest, node: node ?? null }))
   })
+}
+
+/** True if some view allows the collector to collect a pod with this key now. It deletes by name alone. */
+export const mayCollect = (history: History, key: string): boolean => {
+  const since_ms = passBegan_ms(history)
+  return mayCollectSince(history, key, since_ms) || mayCollectSince(history, key, since_ms - queued_ms(history, key))
 }
