@@ -90,6 +90,7 @@ func (v *View) failuresAfter(p *core.Pod) (counted, ignored int) {
 	}
 	counted, _ = strconv.Atoi(p.Annotations[batch.JobIndexFailureCountAnnotation])
 	ignored, _ = strconv.Atoi(p.Annotations[batch.JobIndexIgnoredFailureCountAnnotation])
+	counted, ignored = max(counted, 0), max(ignored, 0)
 	if v.isIgnored(p) {
 		return counted, ignored + 1
 	}

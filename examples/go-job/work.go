@@ -69,6 +69,7 @@ func (v *View) done(s *batch.JobStatus) []*core.Pod {
 // isAbandoned reports whether no Job will count a tracked pod. job has the name of the pod's controller, or is nil.
 // The pods of a finished Job lose their finalizers in its sync instead.
 func isAbandoned(p *core.Pod, job *batch.Job) bool {
-	return isTracked(p) && (meta.GetControllerOf(p) == nil ||
-		p.DeletionTimestamp != nil && (job == nil || !meta.IsControlledBy(p, job)))
+	owner := meta.GetControllerOf(p)
+	return isTracked(p) && (owner == nil ||
+		owner.Kind == "Job" && p.DeletionTimestamp != nil && (job == nil || !meta.IsControlledBy(p, job)))
 }

@@ -104,6 +104,6 @@ export const podTerms = {
     matches a container or init container, of containerName if that is given, that has terminated with a code other than
     0 that is In or NotIn the values. onPodConditions matches a condition of one of these types with that status.`,
   "failures of its index": `The counted and the ignored failures, in the annotations ${failuresAnnotation} and
-    ${ignoredAnnotation}; an absent one is 0. After a failed pod they are that pod's, with one more ignored if its
-    action is Ignore, and otherwise one more counted.`
+    ${ignoredAnnotation}; an absent, negative or malformed one is 0. After a failed pod they are that pod's, with one
+    more ignored if its action is Ignore, and otherwise one more counted.`
 }
