@@ -103,3 +103,12 @@ it("a case does not pass if its step was refused, its fault never occurred, or i
   expect(statusesWith({ refusals: { 0: "NotFound" }, faulted: [0] })).toEqual(["skipped", "skipped"])
   expect([...judgeRun([first], played({ undecided: ["why"] })).results.values()]).toMatchObject([{ isOpen: true }])
 })
+
+it("a defect of the garbage collector excuses a case only if the garbage collector is replaced too", () => {
+  const name = "A StatefulSet is replaced by a namesake, and the watch expires"
+  const defectWithout = (replaced) => casesOf(replaced).find((one) => one.name === name).ends[0].knownDefect
+  expect(["controller-manager", "statefulset-controller"].map(defectWithout)).toEqual([
+    "recreated-owner-missed",
+    undefined
+  ])
+})

@@ -1,6 +1,7 @@
 /** The conformance suites: for each component, a fixed list of small cases. */
+import { Struct } from "effect"
 import { componentsIn, partsOf, type Replaced } from "#model/events/replaceable.ts"
-import type { Case, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import type { Case, EndState, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import { garbageCollectorSuite, namespaceSuite } from "#properties/harness/engine/suite/components/cleanup.ts"
 import { cloudSuite } from "#properties/harness/engine/suite/components/cloud.ts"
 import { cronJobSuite } from "#properties/harness/engine/suite/components/cron-job.ts"
@@ -31,6 +32,7 @@ import { binderSuite } from "#properties/harness/engine/suite/components/storage
 import { derivedCases } from "#properties/harness/engine/suite/families.ts"
 import { changeOf_ms } from "#properties/harness/engine/suite/input.ts"
 import { idOf } from "#properties/harness/engine/suite/ids.ts"
+import { knownDefects } from "#properties/known-defects.ts"
 
 export const suites: ReadonlyArray<Suite> = [
   endpointSliceSuite,
@@ -87,10 +89,22 @@ export const casesIn = (suite: Suite): ReadonlyArray<Case> => {
   return [...written, ...derived]
 }
 
+/** The defect of a component that stays simulated excuses nothing, unless the simulator has it too. */
+const withDefectsOf = (parts: ReadonlyArray<string>, one: Case): Case => {
+  const canOccur = ({ knownDefect }: EndState): boolean => {
+    const { components = [], isSimulated = false } = knownDefects.find(({ name }) => name === knownDefect) ?? {}
+    return isSimulated || components.some((component) => parts.includes(component))
+  }
+  return { ...one, ends: (one.ends ?? []).map((end) => (canOccur(end) ? end : Struct.omit(end, ["knownDefect"]))) }
+}
+
 /** The cases of the component, or of all its controllers. Empty if it has no suite. */
 export const casesOf = (replaced: Replaced): ReadonlyArray<Case> => {
   const parts = componentsIn(replaced).flatMap(partsOf)
-  return suites.filter(({ component }) => parts.includes(component)).flatMap(casesIn)
+  return suites
+    .filter(({ component }) => parts.includes(component))
+    .flatMap(casesIn)
+    .map((one) => withDefectsOf(parts, one))
 }
 
 const retired = new Map(suites.flatMap((suite) => Object.entries(suite.retired ?? {})))

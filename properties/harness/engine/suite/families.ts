@@ -117,8 +117,27 @@ const casesOfWrite = (suite: Suite, situation: Situation, write: Write): Readonl
   ]
 }
 
-const withExpiredWatch = ({ process }: Suite, situation: Situation): ReadonlyArray<Derived> =>
-  missedByWatch(process, situation).map((missed) => ({ ...missed, family: "expired-watches" }))
+const workloads = [
+  "cronjobs",
+  "daemonsets",
+  "deployments",
+  "jobs",
+  "replicasets",
+  "replicationcontrollers",
+  "statefulsets"
+]
+
+const replacesWorkload = ({ when = [] }: Situation): boolean => {
+  const verbs = when.filter(({ request }) => workloads.includes(request.resource)).map(({ request }) => request.verb)
+  return verbs.includes("delete") && verbs.includes("create")
+}
+
+/** The garbage collector shares the watch if the whole controller manager is replaced. */
+const withExpiredWatch = ({ process }: Suite, situation: Situation): ReadonlyArray<Derived> => {
+  const ofCollector = replacesWorkload(situation) ? { "expired-watches": "recreated-owner-missed" } : {}
+  const defects = { ...ofCollector, ...situation.defects }
+  return missedByWatch(process, situation).map((missed) => ({ ...missed, defects, family: "expired-watches" }))
+}
 
 /** The next process finds the work in its first lists, and no later event reminds it. */
 const whileDown = ({ process }: Suite, situation: Situation): ReadonlyArray<Derived> => {

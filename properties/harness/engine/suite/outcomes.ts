@@ -15,7 +15,8 @@ export const createdBefore = refining({ created: "beforeChange" })
 export const createdSince = refining({ created: "sinceChange" })
 export const withDeleted = refining({ includesDeleted: true })
 export const clusterWide = refining({ isClusterWide: true })
-export const unlessDefect = (knownDefect: string, counts: Counts): Counts => refining({ knownDefect })(counts)
+export const unlessDefect = (knownDefect: string, counts: Counts): Counts =>
+  counts.map((count) => ({ knownDefect, ...count }))
 
 /** Counts the items of a list, such as "endpoints" or "subsets.addresses", however they are spread over objects. */
 export const countedItems = (resource: string, field: string, count: number, having: object = {}): Counts => [

@@ -28,7 +28,10 @@ it.each([
   "no retry",
   "no wait for own writes"
 ])("catches the defect '%s'", (name) => {
-  expect(cellOf(whole, name)).toMatchObject({ outcome: "caught", why: expect.stringMatching(/^endpoint-slice\./) })
+  expect(cellOf(whole, name)).toMatchObject({
+    outcome: "caught",
+    why: expect.stringMatching(/^(endpoint-slice|case)\./)
+  })
 })
 
 it("catches needless writes in a case that lasts long enough", () => {
