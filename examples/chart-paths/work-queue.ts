@@ -42,4 +42,4 @@ for (const { steps } of paths) {
     assert.equal(stateOf(queue, "web"), state.value)
   }
 }
-console.log(`The queue followed all ${paths.length} paths.`)
+process.stdout.write(`The queue followed all ${paths.length} paths.\n`)

@@ -17,7 +17,10 @@ const databases = customResource("Database.example.com")
 const charts = setup({
   types: { events: {} as { type: "podMissing" | "podSeen"; database: CustomObject } },
   actions: {
-    createPod: emit(({ event }) => ({ type: "create", target: podWith({ generateName: "db-", owner: event.database }) })),
+    createPod: emit(({ event }) => ({
+      type: "create",
+      target: podWith({ generateName: "db-", owner: event.database })
+    })),
     createNamedPod: emit(({ event: { database } }) => ({
       type: "create",
       target: podWith({ name: database.metadata.name, owner: database })

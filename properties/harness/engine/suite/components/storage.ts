@@ -306,7 +306,8 @@ export const ephemeralVolumeSuite: Suite = {
         name: "A pod with an ephemeral volume is replaced by a namesake",
         given: [scratch],
         when: [remove("pods", "pod"), scratch],
-        ends: hasNewClaim
+        ends: hasNewClaim,
+        defects: { "expired-watches": "recreated-owner-missed" }
       },
       ...addedAndReplaced({
         says: "The PVC of an ephemeral volume",
