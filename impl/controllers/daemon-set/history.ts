@@ -29,7 +29,7 @@ export const repairHistory = Effect.fnUntraced(function* (
     const { name, namespace, uid } = metadata
     sync.acts()
     const patch = { metadata: { labels: { [revisionLabel]: hash } } }
-    return sync.write({ verb: "update", resource, uid }, client.patch(resource, namespace, name, patch))
+    return sync.write({ verb: "patch", resource, uid }, client.patch(resource, namespace, name, patch))
   }
   for (const revision of revisions.all) yield* label("controllerrevisions", revision, hashOf(revision))
   const current = revisions.all.filter((revision) => revisions.matches(revision))
