@@ -84,7 +84,7 @@ func (v *View) nextStatus() *batch.JobStatus {
 	}
 
 	succeeded, failed := v.entering(old, s)
-	room := max(0, uncountedMax-len(listed(old)))
+	room := max(0, uncountedMax-len(slices.DeleteFunc(listed(old), v.isUntracked)))
 	update := func(list, entering []types.UID, count *int32) []types.UID {
 		entering = entering[:min(room, len(entering))]
 		room -= len(entering)
