@@ -56,7 +56,7 @@ export const probes = (program: Program): fc.Arbitrary<Partial<GivenContainer>> 
 type Lifecycle = NonNullable<GivenContainer["lifecycle"]>
 
 /** On the usual port of a server. It fails for a program that has another one, or none. */
-const request = { httpGet: { path: "/", port: 8080 } }
+const request = { httpGet: { path: "/", port: 8080, scheme: "HTTP" } } as const
 
 /**
  * A preStop delay in which Services drop the pod. A sleep action is no longer than the shortest generated grace period.
