@@ -20,20 +20,31 @@ interface Pull extends Wait {
 }
 
 export class Pulls {
-  readonly hears = ["image.pullBegan", "image.pulled", "image.pullFailed", "image.removed"] as const
+  readonly hears = [
+    "image.pullBegan",
+    "image.pulled",
+    "image.pullFailed",
+    "image.removed",
+    "containerStatus.pullFailed"
+  ] as const
   readonly #history: History
   /** By machine, in the order in which they began. */
   readonly #pulls: Timelines<ReadonlyArray<Pull>>
   /** By machine and image: the first pull of the current kubelet process that has brought the image. */
   readonly #arrivals: Timelines<Pull>
+  /** By "uid/name" of a container: when its kubelet last reported a failed pull. */
+  readonly #reported_ms: Timelines<number>
 
   constructor(moment: Moment, history: History) {
     this.#history = history
     this.#pulls = new Timelines(moment)
+    this.#reported_ms = new Timelines(moment)
     this.#arrivals = new Timelines(moment)
   }
 
-  onEvent({ actor, at_ms, entity: image, event }: Line): void {
+  onEvent({ actor, at_ms, entity, event }: Line): void {
+    if (event.type === "containerStatus.pullFailed") return this.#reported_ms.set(entity, at_ms)
+    const image = entity
     const machine = machineOf(actor)
     if (event.type === "image.removed") return this.#arrivals.set(`${machine} ${image}`, undefined)
     const pulls = this.#pulls.get(machine) ?? []
@@ -51,6 +62,7 @@ export class Pulls {
 
   settle(): void {
     this.#pulls.settle()
+    this.#reported_ms.settle()
     this.#arrivals.settle()
   }
 
@@ -96,11 +108,12 @@ export class Pulls {
     return [...forLatest, ...between(latest, (latest.exits[0] ?? latest.created).at_ms, Infinity)]
   }
 
-  /** True if a pull of the image has failed since then, or the runtime could not answer one. */
-  #hasFailed(machine: string, image: string, since_ms: number): boolean {
+  /** True if a pull of the image has failed since then. Only the kubelet can report one that met no runtime. */
+  #hasFailed(machine: string, image: string, container: string, since_ms: number): boolean {
     const failures = (this.#pulls.get(machine) ?? []).filter((pull) => pull.image === image && pull.hasFailed === true)
     const outages = this.#history.processes.periods(`container-runtime/${machine}`, "over")
-    return [...failures, ...outages].some(({ to_ms }) => to_ms >= since_ms)
+    const isReported = (this.#reported_ms.get(container) ?? -Infinity) >= since_ms
+    return [...failures, ...(isReported ? outages : [])].some(({ to_ms }) => to_ms >= since_ms)
   }
 
   /** True if a container that does not run can have found its image missing, and may not pull it or backs off. */
@@ -113,7 +126,7 @@ export class Pulls {
       if (running.some(({ id }) => id === latest?.id)) return false
       const since_ms = latest?.created.at_ms ?? first_ms
       const needsImage = imagePullPolicy === "Always" || this.#arrived_ms(machine, image) > since_ms
-      return needsImage && (imagePullPolicy === "Never" || this.#hasFailed(machine, image, since_ms))
+      return needsImage && (imagePullPolicy === "Never" || this.#hasFailed(machine, image, `${uid}/${name}`, since_ms))
     })
   }
 
