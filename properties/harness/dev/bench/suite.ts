@@ -51,6 +51,9 @@ export const suitesBench = (): ReadonlyArray<Measured> =>
 /** kube-controller-manager 1.34 updates a slice without ports although nothing has changed. */
 const expectedFailures = ["slice-1db9e6", "slice-5ff459", "slice-9c17b8"]
 
+/** ASSUMED: a write fails for two minutes, and its back-off may last as long again. */
+const realTime_max_s = 480
+
 /** It needs kube-controller-manager on the PATH. */
 export const realTimeSuiteBench = (): ReadonlyArray<Measured> => {
   const command = [
@@ -62,6 +65,12 @@ export const realTimeSuiteBench = (): ReadonlyArray<Measured> => {
     "--leader-elect=false"
   ]
   const result = play("endpoint-slice", "--", ...command)
-  const time = { name: "endpoint-slice: the suite in real time", value: result.wall_ms / 1_000, unit: "s", most }
+  const time = {
+    name: "endpoint-slice: the suite in real time",
+    value: result.wall_ms / 1_000,
+    unit: "s",
+    goal: { most },
+    most: realTime_max_s
+  }
   return [time, failures("endpoint-slice", result, expectedFailures)]
 }
