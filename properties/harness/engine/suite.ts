@@ -89,7 +89,7 @@ export const casesIn = (suite: Suite): ReadonlyArray<Case> => {
   return [...written, ...derived]
 }
 
-/** The defect of a component that stays simulated excuses nothing, unless the simulator has it too. */
+/** A known defect exempts a claim only if its component is replaced, or if the simulator has the defect too. */
 const withDefectsOf = (parts: ReadonlyArray<string>, one: Case): Case => {
   const canOccur = ({ knownDefect }: EndState): boolean => {
     const { components = [], isSimulated = false } = knownDefects.find(({ name }) => name === knownDefect) ?? {}
