@@ -199,7 +199,7 @@ const addControlPlane = (
   for (const i of times(topology.schedulers)) {
     const spreadsByDefault = topology.programs !== undefined
     const leaderElect = elects(topology, topology.schedulers)
-    const program = scheduler.program({ hasStorage, leaderElect, spreadsByDefault }, parts.scheduler)
+    const program = scheduler.program({ hasStorage, leaderElect, served, spreadsByDefault }, parts.scheduler)
     world.addProcess({ name: `scheduler/${i}`, machine: `cp-${i}`,
       program: topology.events === true ? withEvents("kube-scheduler", program) : program })
   }

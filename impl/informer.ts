@@ -12,6 +12,7 @@ import { Journal } from "#impl/journal.ts"
 import { type Cell, Draws, Process } from "#impl/ports.ts"
 import type { Objects, Resource } from "#model/kinds.ts"
 import type { SyncFacts } from "#model/events/client.ts"
+import type { StoredResource } from "#model/kinds/stored.ts"
 
 export type { Selectors } from "#impl/informer/initial-list.ts"
 export type { Handlers, Parts } from "#impl/informer/reflector.ts"
@@ -41,6 +42,12 @@ export class Informers extends Context.Service<Informers, {
   /** Describes a sync that begins now and reads the caches of these resources; by default, all caches. */
   readonly syncOf: (key: string, resources?: ReadonlyArray<string>) => SyncFacts
 }>()("impl/Informers") {}
+
+/** The informer of an optional kind that has no row in the table of kinds. Undefined if the cluster lacks it. */
+export const informerIfServed = <O>(
+  informers: Pick<Informers["Service"], "of">, served: ReadonlyArray<string>, resource: StoredResource
+): Informer<O> | undefined =>
+  served.includes(resource) ? informers.of(resource as Resource) as unknown as Informer<O> : undefined
 
 const entityOf = (resource: Resource, { fieldSelector, labelSelector, namespace }: Selectors): string => {
   const selectors = [namespace, fieldSelector, labelSelector].filter((one) => one !== undefined)

@@ -2,8 +2,7 @@
  * kube-scheduler. Spec: model/scheduler.ts.
  *
  * One fiber runs the scheduling cycles, one after the other; each binding is a fiber of its own.
- * Deviates: The scheduler has no permit plugins or extenders, and reads no namespace labels. Only volumes are reserved
- * and bound before a pod.
+ * Deviates: The scheduler has no permit plugins or extenders. Only volumes are reserved and bound before a pod.
  * Deviates: A write of a pod's condition or nomination has a resourceVersion precondition, and a conflict ends it.
  * Kubernetes patches unconditionally, so it may mark a pod that is already bound as unschedulable.
  * Deviates: A scheduling cycle never reuses the ranking of the previous, similar pod (`OpportunisticBatching`).
@@ -12,6 +11,7 @@ import { Effect } from "effect"
 import { Client, make as makeClient } from "#impl/client.ts"
 import { type ApiError, messageOf as errorMessageOf, reasonOf } from "#impl/client/errors.ts"
 import { Events } from "#impl/client/events.ts"
+import { NamespaceLabels } from "#impl/controller/namespace-labels.ts"
 import { omissionOf } from "#impl/controller/shared-parts.ts"
 import type { Informers } from "#impl/informer.ts"
 import { Journal } from "#impl/journal.ts"
@@ -32,6 +32,7 @@ import type { Candidate, Preemption } from "#impl/scheduler/preemption.ts"
 import { type Recorder, recorder } from "#impl/scheduler/recorder.ts"
 import { type QueuedPod, SchedulingQueue } from "#impl/scheduler/queue.ts"
 import { withRetries } from "#impl/scheduler/retries.ts"
+import { StorageCapacities } from "#impl/scheduler/storage-capacity.ts"
 import { type NotBound, Volumes } from "#impl/scheduler/volumes.ts"
 import * as limits from "#model/limits/scheduler.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -47,6 +48,8 @@ export interface Config {
   readonly hasStorage?: boolean
   /** Whether pods without topology spread constraints get the default ones. */
   readonly spreadsByDefault?: boolean
+  /** The resources that the cluster serves. */
+  readonly served?: ReadonlyArray<string>
   /** --leader-elect (default: true). */
   readonly leaderElect?: boolean
 }
@@ -228,6 +231,7 @@ const decide = ({ budgets, cache, draws, nominator, parts, placer, process }: In
 const cycle = Effect.fnUntraced(function*(instance: Instance, entry: QueuedPod) {
   const { cache, informers, queue, record } = instance
   const { uid, key } = entry.info
+  cache.namespaces?.informer?.tell()
   const scheduler: InCycle = { ...instance, cycle: informers.syncOf(`scheduler:${key}`) }
   record.cycle({ type: "scheduling.began", uid, pod: key, revision: Number(scheduler.observedVersion()) }, "scheduling")
   if (entry.info.pod.metadata.deletionTimestamp !== undefined) {
@@ -249,6 +253,8 @@ const cycle = Effect.fnUntraced(function*(instance: Instance, entry: QueuedPod) 
 const lead = Effect.fnUntraced(function*(scheduler: Instance, untilReady: Effect.Effect<void>) {
   scheduler.record.process({ type: "schedulerProcess.led" }, "leading")
   for (;;) {
+    const namespaces = scheduler.cache.namespaces?.informer
+    if (namespaces?.hasSynced() === false) yield* namespaces.synced
     const entry = scheduler.queue.pop()
     if (entry === undefined) yield* untilReady
     else yield* cycle(scheduler, entry)
@@ -256,7 +262,7 @@ const lead = Effect.fnUntraced(function*(scheduler: Instance, untilReady: Effect
 })
 
 export const program = (
-  { hasStorage = false, leaderElect = true, spreadsByDefault = false }: Config = {}, parts?: Partial<Parts>
+  { hasStorage = false, leaderElect = true, served = [], spreadsByDefault = false }: Config = {}, parts?: Partial<Parts>
 ): Effect.Effect<never, never, Process | Network | Journal | Draws> =>
   Effect.gen(function*() {
     const process = yield* Process
@@ -288,13 +294,14 @@ export const program = (
     return yield* Effect.provideService(
       Effect.gen(function*() {
         const informers = yield* allParts.informers
+        cache.namespaces = new NamespaceLabels(informers)
         const nodes = informers.of("nodes")
         nodes.addHandlers(nodeHandlers({ queue, cache }))
         const pods = informers.of("pods", { fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" })
         pods.addHandlers(podHandlers({ queue, cache, nominator }, allParts.isSamePod, (uid) => binding.has(uid)))
         const budgets = informers.of("poddisruptionbudgets")
         if (hasStorage) {
-          cache.volumes = new Volumes(informers, pods, client, process)
+          cache.volumes = new Volumes(informers, pods, client, process, new StorageCapacities(informers, served))
           cache.volumes.follow((claim) => queue.moved({ kind: "claimChanged", claim }))
         }
         const scheduler: Instance = {

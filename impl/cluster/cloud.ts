@@ -66,7 +66,7 @@ export const addCloud = (
       }))
     })
   })
-  const autoscaler = nodeGroup.controller((nodes, pods) => new Simulation(nodes, pods), parts.nodeGroup)
+  const autoscaler = nodeGroup.controller((...cluster) => new Simulation(...cluster), parts.nodeGroup)
   const controllers = isReplaced ? [autoscaler] : [
     cloudNode.controller(), cloudNodeLifecycle.controller(parts.cloudNodeLifecycle),
     service.controller(parts.service), route.controller(), autoscaler

@@ -14,6 +14,7 @@ import { Effect } from "effect"
 import { exponentialBackoff_ms } from "#impl/backoff.ts"
 import { inSync } from "#impl/client/current-sync.ts"
 import { periodic, type Services } from "#impl/controller.ts"
+import { NamespaceLabels } from "#impl/controller/namespace-labels.ts"
 import { scaleUpFor, type Simulate, templateOf } from "#impl/controllers/node-group/scale-up.ts"
 import {
   defaultScaleDownParts, ScaleDown, type ScaleDownParts, watched
@@ -54,6 +55,7 @@ class Autoscaler {
   readonly #cloud: Cloud["Service"]
   readonly #simulate: Simulate
   readonly #parts: Parts
+  readonly #namespaces: NamespaceLabels
   readonly #groupStates = new Map<string, GroupState>()
   readonly #scaleDown: ScaleDown
   /** When each machine without a Node was first seen, by instance ID. */
@@ -66,9 +68,10 @@ class Autoscaler {
     this.#cloud = {
       ...cloud, remove: (id) => Effect.tap(cloud.remove(id), () => Effect.sync(() => this.#removedIds.add(id)))
     }
-    this.#simulate = simulate
+    this.#namespaces = new NamespaceLabels(on.informers)
+    this.#simulate = (nodes, pods) => simulate(nodes, pods, this.#namespaces)
     this.#parts = parts
-    this.#scaleDown = new ScaleDown(on, this.#cloud, simulate, parts)
+    this.#scaleDown = new ScaleDown(on, this.#cloud, this.#simulate, parts)
   }
 
   /** One pass. A failed cloud call ends it. */
@@ -77,6 +80,8 @@ class Autoscaler {
     const listing = informers.syncOf("node-group:", [])
     const groups = yield* inSync(listing, this.#cloud.groups)
     const instances = (yield* inSync(listing, this.#cloud.instances)).filter(({ id }) => !this.#removedIds.has(id))
+    for (const pod of informers.of("pods").values()) this.#namespaces.watchFor(pod)
+    if (this.#namespaces.informer?.hasSynced() === false) yield* this.#namespaces.informer.synced
     const nodes = [...informers.of("nodes").values()]
     const late = this.#lateOf(unregisteredOf(instances, nodes))
     const census = censusOf(groups, instances, nodes, [...informers.of("pods").values()], late)

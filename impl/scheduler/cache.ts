@@ -5,6 +5,7 @@
  * Deviates: a Node update that changes only the timeAdded of a taint requeues no pod. Kubernetes compares whole taints
  * (extractNodeTaintsChange).
  */
+import type { NamespaceLabels } from "#impl/controller/namespace-labels.ts"
 import {
   addPod, emptyNodeInfo, type NodeInfo, type PodInfo, readNode, removePod, sameRecord
 } from "#impl/scheduler/node-info.ts"
@@ -55,6 +56,7 @@ export class SchedulerCache implements Snapshot {
   /** The existing nodes in the order in which they were added, which is the order in which a cycle evaluates them. */
   readonly nodes: Array<NodeInfo> = []
   volumes?: Volumes
+  namespaces?: NamespaceLabels
   spreadsByDefault = false
   readonly nodesWithImage = new Map<string, number>()
   readonly #parts: CacheParts

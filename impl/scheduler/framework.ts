@@ -13,7 +13,7 @@ export interface Snapshot {
   /** The nodes, in the order in which they were added. */
   readonly nodes: ReadonlyArray<NodeInfo>
   /** Labels by the name of the namespace, for terms that select namespaces. */
-  readonly namespaces?: ReadonlyMap<string, Labels>
+  readonly namespaces?: Pick<ReadonlyMap<string, Labels>, "get"> | undefined
   /** Claims and volumes. If absent, the volume plugins do nothing. */
   readonly volumes?: Volumes
   /** Whether pods without topology spread constraints get the default ones. */

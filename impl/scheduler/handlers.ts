@@ -20,6 +20,7 @@ export const podHandlers = (
   const { cache, nominator, queue } = state
   const added = (pod: Pod): void => {
     const { uid } = pod.metadata
+    cache.namespaces?.watchFor(pod)
     if (isAssigned(pod)) {
       const info = podInfo(pod)
       nominationEnded(state, uid)

@@ -2,7 +2,9 @@
 import type { Node, Taint } from "#model/objects/node.ts"
 import type { Pod, Toleration } from "#model/objects/pod.ts"
 import { keyOf } from "#model/kinds.ts"
-import { type Amounts, amountsOf, requestsOf, type Scored, scoredRequestsOf } from "#model/objects/requests.ts"
+import {
+  type Amounts, amountsOf, placedRequestsOf, requestsOf, type Scored, scoredRequestsOf
+} from "#model/objects/requests.ts"
 import { toleratesTaint } from "#model/objects/taints.ts"
 
 export interface PodInfo {
@@ -14,7 +16,9 @@ export interface PodInfo {
   readonly requests: Amounts
   /** The requests that are not zero. */
   readonly positiveRequests: ReadonlyArray<readonly [resource: string, amount: number]>
+  /** What the pod adds to its node for scoring, and what it counts as in its own cycle. */
   readonly scored: Scored
+  readonly scoredIncoming: Scored
   /** Whether the pod has inter-pod affinity or anti-affinity. */
   readonly hasPodAffinity: boolean
 }
@@ -30,7 +34,7 @@ export const podInfo = (pod: Pod): PodInfo => {
     nonZeroRequests.set(requests, positiveRequests)
   }
   return { uid: pod.metadata.uid, key: keyOf(pod), pod, priority, requests, positiveRequests,
-    scored: scoredRequestsOf(pod.spec),
+    scored: placedRequestsOf(pod.spec), scoredIncoming: scoredRequestsOf(pod.spec),
     hasPodAffinity: affinity !== undefined
       && (affinity.podAffinity !== undefined || affinity.podAntiAffinity !== undefined) }
 }

@@ -3,7 +3,7 @@
  * preemption, and the first feasible node wins.
  * Source: cluster-autoscaler simulator/clustersnapshot, which runs the scheduler's own framework.
  */
-import { snapshotOf } from "#impl/scheduler/framework.ts"
+import { type Snapshot, snapshotOf } from "#impl/scheduler/framework.ts"
 import { addPod, type NodeInfo, podInfo, removePod } from "#impl/scheduler/node-info.ts"
 import { PodFilters } from "#impl/scheduler/placement.ts"
 import { defaultPlugins } from "#impl/scheduler/plugins.ts"
@@ -12,8 +12,10 @@ import type { Pod } from "#model/objects/pod.ts"
 
 export class Simulation {
   #nodes: ReadonlyArray<NodeInfo>
+  readonly #namespaces: Snapshot["namespaces"]
 
-  constructor(nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>) {
+  constructor(nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>, namespaces?: Snapshot["namespaces"]) {
+    this.#namespaces = namespaces
     this.#nodes = snapshotOf(nodes, pods).nodes
   }
 
@@ -29,7 +31,8 @@ export class Simulation {
   place(pod: Pod): string | undefined {
     const info = podInfo(pod)
     for (const node of this.#nodes) if (node.pods.has(info.uid)) removePod(node, node.pods.get(info.uid)!)
-    const podFilters = new PodFilters(defaultPlugins, info, { nodes: this.#nodes }, () => [])
+    const snapshot = { nodes: this.#nodes, namespaces: this.#namespaces }
+    const podFilters = new PodFilters(defaultPlugins, info, snapshot, () => [])
     const found = this.#nodes.find((node) => podFilters.runFilters(node) === undefined)
     if (found !== undefined) addPod(found, info)
     return found?.name

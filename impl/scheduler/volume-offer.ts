@@ -2,7 +2,6 @@
  * Finds volumes on one node for a pod's WaitForFirstConsumer claims: available volumes that the node can reach, or else
  * new ones from the StorageClass's provisioner.
  * Source: framework/plugins/volumebinding/binder.go FindPodVolumes, findMatchingVolumes, checkVolumeProvisions, v1.36.
- * Deviates: The scheduler ignores a CSI driver's storage capacity.
  */
 import { findMatchingVolume, requestedBytes } from "#impl/controller/volume-matching.ts"
 import { matchesTerm } from "#model/objects/node-selector.ts"

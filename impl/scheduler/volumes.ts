@@ -11,6 +11,7 @@ import type { ApiError } from "#impl/client/errors.ts"
 import type { Informer, Informers } from "#impl/informer.ts"
 import type { Cell, Process } from "#impl/ports.ts"
 import type { NodeInfo } from "#impl/scheduler/node-info.ts"
+import type { StorageCapacities } from "#impl/scheduler/storage-capacity.ts"
 import { isReachable, type Offer, offerOf, type Place } from "#impl/scheduler/volume-offer.ts"
 import { allowsNode } from "#impl/controller/allowed-topologies.ts"
 import { withClaimRef } from "#impl/controller/volume-matching.ts"
@@ -42,6 +43,7 @@ export class Volumes {
   readonly #volumes: Informer<PersistentVolume>
   readonly #classes: ReturnType<typeof classesOf>
   readonly #csiNodes: ReturnType<typeof csiNodesOf>
+  readonly #capacities: StorageCapacities
   readonly #nodeObjects: Informer<Node>
   readonly #pods: Informer<Pod>
   readonly #client: Client["Service"]
@@ -53,8 +55,10 @@ export class Volumes {
   readonly #waiters = new Set<Cell<void>>()
 
   constructor(
-    informers: Informers["Service"], pods: Informer<Pod>, client: Client["Service"], process: Process["Service"]
+    informers: Informers["Service"], pods: Informer<Pod>, client: Client["Service"], process: Process["Service"],
+    capacities: StorageCapacities
   ) {
+    this.#capacities = capacities
     this.#pods = pods
     this.#claims = informers.of("persistentvolumeclaims")
     this.#volumes = informers.of("persistentvolumes")
@@ -101,6 +105,7 @@ export class Volumes {
       added: ({ metadata }) => requeueClaimsOf(metadata.name),
       updated: (_before, { metadata }) => requeueClaimsOf(metadata.name)
     })
+    this.#capacities.follow(requeueClaimsOf)
     const requeueAllClaims = (): void => {
       for (const claim of this.#claims.values()) moved(keyOf(claim))
     }
@@ -108,7 +113,7 @@ export class Volumes {
   }
   get synced(): Effect.Effect<void> {
     return Effect.asVoid(Effect.all([this.#claims.synced, this.#volumes.synced, this.#classes.synced,
-      this.#csiNodes.synced]))
+      this.#csiNodes.synced, ...this.#capacities.synced]))
   }
 
   claim(key: string): PersistentVolumeClaim | undefined {
@@ -147,6 +152,11 @@ export class Volumes {
       (this.#assumed.get(keyOf(claim)) ?? node) === node
     return (node) =>
       unboundClaims.every(isAssumedOn(node.name)) ? offerOf(unboundClaims, volumes, node, canProvision) : undefined
+  }
+  /** Whether the drivers have the capacity for the offer's new volumes. Each volume is checked on its own. */
+  hasCapacityFor({ claimsToProvision }: Offer, node: Place): boolean {
+    return claimsToProvision.every((claim) =>
+      this.#capacities.suffice(this.#classes.get(claim.spec.storageClassName!)!.provisioner, claim, node))
   }
   reserve(pod: Pod, node: NodeInfo): void {
     const offer = this.offers(pod)(node)

@@ -32,7 +32,7 @@ const innerOf = (name: string, schema: Schema, row: Row | undefined): Struct | u
   const reference = item.$ref ?? item.allOf?.[0]?.$ref
   if (reference === undefined) return undefined
   if (name === "spec") return structOf(reference)
-  if (row?.support !== "modelled" || row.coversSubtree === true) return undefined
+  if (row?.support !== "modelled") return undefined
   return typeOf(reference) in fields || hasMetadata(reference) ? structOf(reference) : undefined
 }
 

@@ -51,7 +51,7 @@ export const fieldsInSearch: Readonly<Record<string, Column>> = {
   PodDisruptionBudgetSpec: column({ searched: "maxUnavailable minAvailable selector unhealthyPodEvictionPolicy" }),
   PodSpec: column({
     searched: `affinity containers hostNetwork initContainers nodeSelector overhead priority priorityClassName
-      readinessGates restartPolicy runtimeClassName schedulerName terminationGracePeriodSeconds tolerations
+      readinessGates resources restartPolicy runtimeClassName schedulerName terminationGracePeriodSeconds tolerations
       topologySpreadConstraints volumes`,
     simulated: `automountServiceAccountToken dnsPolicy hostIPC hostPID hostUsers hostname os preemptionPolicy
       securityContext serviceAccount serviceAccountName subdomain`
@@ -117,7 +117,9 @@ function* unlistedIn(struct: Struct, parent: Fields, prefix: string): Generator<
     // Every mode reports a field that the simulator does not model either.
     if (!isSet(value) || (row !== undefined && row.support !== "modelled")) continue
     const inSearch = name === "spec" ? "searched" : fieldsInSearch[struct.type]?.[name]
-    if (inSearch === undefined) yield prefix + name
+    // The search has no Namespaces, so it can evaluate only the selector that matches all.
+    const readsNamespaces = name === "namespaceSelector" && Object.keys(value as object).length > 0
+    if (inSearch === undefined || readsNamespaces) yield prefix + name
     if (inSearch !== "searched" || inner === undefined) continue
     if (!Array.isArray(value)) yield* unlistedIn(inner, value as Fields, `${prefix}${name}.`)
     else for (const [index, item] of value.entries()) yield* unlistedIn(inner, item, `${prefix}${name}[${index}].`)

@@ -54,13 +54,9 @@ describe("a field that can decide whether a pod runs", () => {
   const pod = (spec) => ({ apiVersion: "v1", kind: "Pod", spec: { containers: [main], ...spec } })
   const container = (fields) => ({ containers: [{ ...main, ...fields }] })
   const sysctl = (name) => ({ securityContext: { sysctls: [{ name, value: "1" }] } })
-  const term = { topologyKey: "zone", namespaceSelector: { matchLabels: { team: "a" } } }
-  const required = "requiredDuringSchedulingIgnoredDuringExecution"
-  const preferred = "preferredDuringSchedulingIgnoredDuringExecution"
   const volumeMounts = [{ name: "logs", mountPath: "/logs", subPathExpr: "$(POD)" }]
 
   it.each([
-    ["resources", { resources: { requests: { cpu: 500 } } }, { resources: { limits: {}, requests: null } }],
     ["resourceClaims", { resourceClaims: [{ name: "gpu" }] }, { resourceClaims: [] }],
     ["schedulerName", { schedulerName: "volcano" }, { schedulerName: "" }],
     ["securityContext.sysctls", sysctl("net.core.somaxconn"), sysctl("net/ipv4/tcp_syncookies")],
@@ -80,11 +76,6 @@ describe("a field that can decide whether a pod runs", () => {
       "containers[0].volumeMounts",
       container({ volumeMounts }),
       container({ volumeMounts, env: [{ name: "POD", value: "a" }] })
-    ],
-    [
-      `affinity.podAffinity.${required}[0].namespaceSelector`,
-      { affinity: { podAffinity: { [required]: [term] } } },
-      { affinity: { podAffinity: { [preferred]: [{ weight: 1, podAffinityTerm: term }] } } }
     ]
   ])("is found in %s, and not in its nearest ordinary value", (field, unmodelled, ordinary) => {
     expect(deciding(pod(unmodelled))).toEqual([`spec.${field}`])

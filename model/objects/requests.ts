@@ -1,8 +1,9 @@
 /**
  * A pod's resource requests in the units of quantity.ts, plus one of "pods". They are the larger of the sum over its
- * containers and sidecars and the peak during initialization, plus the overhead.
+ * containers and sidecars and the peak during initialization, plus the overhead. A request in the pod's own
+ * `spec.resources` replaces that of the containers.
  * Source: component-helpers/resource/helpers.go PodRequests, v1.36.
- * Deviates: Pod-level resources (`spec.resources`) and resizes in progress do not count toward a pod's requests.
+ * Deviates: A resize in progress does not count toward a pod's requests.
  */
 import { ownValue } from "#model/objects/own.ts"
 import type { Container, PodSpec } from "#model/objects/pod.ts"
@@ -46,15 +47,22 @@ export const totalOf = <V>(
 }
 
 const add = (a: number, b: number): number => a + b
-const amountsTogether = (spec: PodSpec, ofOne: (container: Container) => Amounts): Sum<number> => {
-  const sum = totalOf(spec, ofOne, add, Math.max, { cpu: 0, memory: 0 })
+const amountsTogether = (spec: PodSpec, ofOne: (container: Container) => Amounts, ofPod = none): Sum<number> => {
+  const sum = Object.assign(totalOf(spec, ofOne, add, Math.max, { cpu: 0, memory: 0 }), amountsOf(ofPod))
   merge(sum, amountsOf(spec.overhead ?? none), add)
   return sum
 }
 
+/** The pod's own requests or limits. */
+export const podLevelOf = ({ resources }: PodSpec, part: "limits" | "requests"): Readonly<Record<string, string>> =>
+  (resources?.[part] as typeof none | undefined) ?? none
+
+const hasSameInputs = (a: PodSpec, b: PodSpec): boolean =>
+  a.initContainers === b.initContainers && a.overhead === b.overhead && a.resources === b.resources
+
 /** Caches by the array of containers, which the pods of one template share, and verifies the other inputs. */
 class Remembered<A> {
-  readonly #known = new WeakMap<object, { readonly init: unknown; readonly overhead: unknown; readonly value: A }>()
+  readonly #known = new WeakMap<object, { readonly spec: PodSpec; readonly value: A }>()
   readonly #compute: (spec: PodSpec) => A
 
   constructor(compute: (spec: PodSpec) => A) {
@@ -63,17 +71,16 @@ class Remembered<A> {
 
   of(spec: PodSpec): A {
     const before = this.#known.get(spec.containers)
-    if (before !== undefined && before.init === spec.initContainers && before.overhead === spec.overhead) {
-      return before.value
-    }
+    if (before !== undefined && hasSameInputs(before.spec, spec)) return before.value
     const value = this.#compute(spec)
-    this.#known.set(spec.containers, { init: spec.initContainers, overhead: spec.overhead, value })
+    this.#known.set(spec.containers, { spec, value })
     return value
   }
 }
 
 const requests = new Remembered((spec): Amounts => {
-  const sum = amountsTogether(spec, ({ resources }) => amountsOf(resources?.requests ?? none))
+  const sum = amountsTogether(spec, ({ resources }) => amountsOf(resources?.requests ?? none),
+    podLevelOf(spec, "requests"))
   sum["pods"] = 1
   return sum
 })
@@ -95,9 +102,25 @@ const scored = new Remembered((spec): Scored => {
 
 /**
  * A pod's requests for scoring, in which a container without a request counts with a small default. Source:
- * NonMissingContainerRequests in plugins/noderesources/resource_allocation.go, v1.36.
+ * NonMissingContainerRequests in plugins/noderesources/resource_allocation.go, v1.36. NewFit does not enable
+ * pod-level resources in its scorer, so those of the pod that is being scheduled do not count.
  */
 export const scoredRequestsOf = (spec: PodSpec): Scored => scored.of(spec)
+
+/**
+ * The same for a pod that is on a node. If it has pod-level requests, the default applies only to a resource that
+ * nothing in the pod requests. Source: CalculateResource in pkg/scheduler/framework/types.go, v1.36.
+ */
+export const placedRequestsOf = (spec: PodSpec): Scored => {
+  const ofPod = spec.resources?.requests
+  if (ofPod === undefined || Object.keys(ofPod).length === 0) return scored.of(spec)
+  const ofContainers = [...spec.containers, ...spec.initContainers ?? []].map(({ resources }) => resources?.requests)
+  const amountOf = (resource: keyof Scored): number => {
+    const isRequested = [ofPod, spec.overhead, ...ofContainers].some((given) => given?.[resource] !== undefined)
+    return isRequested ? requests.of(spec)[resource]! : scored.of(spec)[resource]
+  }
+  return { cpu: amountOf("cpu"), memory: amountOf("memory") }
+}
 
 const knownAmounts = new WeakMap<object, Amounts>()
 

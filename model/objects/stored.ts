@@ -11,7 +11,9 @@ import { validateEvent } from "#model/objects/stored/event.ts"
 import { defaultIngressClass, validateIngress, validateIngressClass } from "#model/objects/stored/ingress.ts"
 import { defaultNetworkPolicy, validateNetworkPolicy } from "#model/objects/stored/network-policy.ts"
 import { defaultBinding, validateBinding, validateRole } from "#model/objects/stored/rbac.ts"
-import { defaultCsiDriver, validateAttributesClass, validateCsiDriver } from "#model/objects/stored/storage.ts"
+import {
+  defaultCsiDriver, validateAttributesClass, validateCsiDriver, validateStorageCapacity
+} from "#model/objects/stored/storage.ts"
 import { defaultWebhooks, validateWebhooks } from "#model/objects/stored/webhooks.ts"
 
 export interface Rules<O> {
@@ -31,6 +33,7 @@ export const storedRules: Readonly<Record<string, Rules<never>>> = {
   Endpoints: { defaulted: defaultEndpoints, validate: () => [] },
   Event: { validate: validateEvent },
   CSIDriver: { defaulted: defaultCsiDriver, validate: validateCsiDriver },
+  CSIStorageCapacity: { validate: validateStorageCapacity },
   VolumeAttributesClass: { validate: validateAttributesClass },
   PodTemplate: podTemplate,
   IngressClass: { defaulted: defaultIngressClass, validate: validateIngressClass },

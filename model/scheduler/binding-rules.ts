@@ -104,7 +104,9 @@ export const bindingRules = {
       - No pod that counts on a node has a term that selects the pod, if both nodes are in one domain for that term`,
     ({ cluster, pod }, node) => {
       const placed = hasAntiAffinity(pod) ? cluster.placed : cluster.avoiding
-      return rejected(podAntiAffinity(pod, { nodes: [], placed })(node), () => avoidedPod(pod, node, placed))
+      const { namespaces } = cluster
+      const reason = podAntiAffinity(pod, { namespaces, nodes: [], placed })(node)
+      return rejected(reason, () => avoidedPod(pod, node, placed, namespaces))
     }
   ),
   respectsAffinity: filter(
@@ -115,7 +117,7 @@ export const bindingRules = {
         that has one of the topologyKeys`,
     ({ cluster, pod }, node) => {
       if (!hasAffinity(pod)) return undefined
-      return rejected(podAffinity(pod, { nodes: [], placed: cluster.placed })(node), () => missingNeighbour(pod, node))
+      return rejected(podAffinity(pod, cluster)(node), () => missingNeighbour(pod, node))
     }
   ),
   respectsSpread: filter(
@@ -150,7 +152,7 @@ export const preferenceRules = {
     ({ cluster, pod }, { node }) => {
       const others = cluster.placed.map((other) => other.pod)
       const problems = [...new Set([spreadSetOf(pod), undefined])].map((spreadSet) => {
-        const { scores } = ideal(pod, cluster.nodes, others, spreadSet)
+        const { scores } = ideal(pod, cluster.nodes, others, spreadSet, cluster.namespaces)
         const chosen = scores.get(node) ?? -Infinity
         const better = [...scores].find(([, score]) => score > chosen)
         return better && `with the score ${chosen}, but ${better[0]} has ${better[1]}`

@@ -1,7 +1,7 @@
 /** The result that a scheduling cycle must have on a snapshot. Source: pkg/scheduler/schedule_one.go, v1.36. */
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { requestsOf, type Scored, scoredRequestsOf } from "#model/objects/requests.ts"
+import { placedRequestsOf, requestsOf, type Scored } from "#model/objects/requests.ts"
 import { rejectionOf } from "#model/scheduler/claims.ts"
 import { add, allocatableOf, nodeOf, type Sums } from "#model/scheduler/fit.ts"
 import type { Around } from "#model/scheduler/inter-pod-constraints.ts"
@@ -113,7 +113,7 @@ export const knownFrom = (nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>):
     pod: { spec }
   } of placed) {
     add(used.get(name)!, requestsOf(spec), 1)
-    const { cpu, memory } = scoredRequestsOf(spec)
+    const { cpu, memory } = placedRequestsOf(spec)
     const before = scored.get(name)!
     scored.set(name, { cpu: before.cpu + cpu, memory: before.memory + memory })
   }
@@ -121,9 +121,15 @@ export const knownFrom = (nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>):
 }
 
 /** The expected result for a pod in a small cluster: the feasible nodes' scores, and the reasons for the others. */
-export const ideal = (pod: Pod, nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>, spreadSet?: string) => {
+export const ideal = (
+  pod: Pod,
+  nodes: ReadonlyArray<Node>,
+  pods: ReadonlyArray<Pod>,
+  spreadSet?: string,
+  namespaces?: Around["namespaces"]
+) => {
   const { around: neighbours, ...known } = knownFrom(nodes, pods)
-  const around = { ...neighbours, spreadSet }
+  const around = { ...neighbours, spreadSet, namespaces }
   const { feasible, reasons } = evaluate(known, pod, around, noNominees)
   return { reasons, scores: scoresOf(pod, feasible, around, nodes) }
 }

@@ -27,11 +27,13 @@ const fitsAfterPreemption = (view: View): boolean =>
 const chart = decisionChart<View, Preference | Write>({
   view: {
     pod: "The pod of the cycle.",
-    cluster: "The cached nodes and pods. A pod whose binding the cache lacks has the chosen node as its spec.nodeName.",
+    cluster: `The cached nodes and pods. A pod whose binding the cache lacks has the chosen node as its spec.nodeName.
+      If a pod has a namespaceSelector, namespaces gives the labels of each namespace.`,
     unconfirmed: `Empty for a scheduler. Plimsoll lists here the pods that a scheduler may or may not have placed or
       nominated already.`,
     nominatedTo: "For each node, the pods that are nominated to it.",
-    storage: "The claims, volumes, StorageClasses, CSINodes and VolumeAttachments that the cycle has read.",
+    storage: `The claims, volumes, StorageClasses, CSINodes and VolumeAttachments that the cycle has read, and the
+      storage capacity of each class that has one.`,
     budgets: "The PodDisruptionBudgets.",
     lowestPriority: "Absent for a scheduler. Plimsoll notes here the lowest priority that any pod has had.",
     changedNodes: "Absent for a scheduler. Plimsoll notes here the only nodes on which the pod may newly fit."

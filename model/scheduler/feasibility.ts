@@ -98,12 +98,12 @@ export class Feasibility {
 
   #filterFor(node: Node, removes: Removes, added: ReadonlyArray<Placed>): Filter {
     const { cluster, pod } = this.#view
-    const { nodes } = cluster
+    const { namespaces, nodes } = cluster
     const placed = hasInterPodConstraints(pod) ? cluster.placed : cluster.avoiding
     if (removes === removesNone && added.length === 0) {
-      return (this.#filter ??= rejectionByPlugins(pod, { nodes, placed }))
+      return (this.#filter ??= rejectionByPlugins(pod, { namespaces, nodes, placed }))
     }
     const staying = placed.filter((other) => other.node !== node || !removes(other.pod))
-    return rejectionByPlugins(pod, { nodes, placed: [...staying, ...added] })
+    return rejectionByPlugins(pod, { namespaces, nodes, placed: [...staying, ...added] })
   }
 }

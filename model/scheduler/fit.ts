@@ -38,6 +38,9 @@ export const allocatableOf = (node: Node): Amounts =>
 const cordonTaint = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" } as const
 
 type Labels = Readonly<Record<string, string>>
+export interface Labelled {
+  readonly metadata: { readonly labels?: Labels }
+}
 type Expression = NonNullable<NodeSelectorTerm["matchExpressions"]>[number]
 const parseInteger = (text: string | undefined): number => /^[+-]?\d+$/.test(text ?? "") ? Number(text) : Number.NaN
 
@@ -58,8 +61,10 @@ const satisfies = (name: string, labels: Labels,
     matchExpressions.every((one) => on(ownValue(labels, one.key), one)) && matchFields.every((one) => on(name, one))
 }
 
-/** True if the selector matches the pod's labels. An absent selector matches nothing. */
-export const matchesSelector = (selector: LabelSelector | undefined, { metadata: { labels = {} } }: Pod): boolean =>
+/** True if the selector matches the object's labels. An absent selector matches nothing. */
+export const matchesSelector = (
+  selector: LabelSelector | undefined, { metadata: { labels = {} } }: Labelled
+): boolean =>
   selector !== undefined &&
   Object.entries(selector.matchLabels ?? {}).every(([key, value]) => ownValue(labels, key) === value) &&
   (selector.matchExpressions ?? []).every(({ key, operator, values = [] }) =>

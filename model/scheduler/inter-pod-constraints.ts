@@ -11,6 +11,7 @@ import { ownValue } from "#model/objects/own.ts"
 import type { GivenPodSpec, Pod } from "#model/objects/pod.ts"
 import type { Claims } from "#model/scheduler/claims.ts"
 import { isTolerated, matchesSelector, selectsNode } from "#model/scheduler/fit.ts"
+import { anyNamespace, type NamespaceTest, withoutLabels } from "#model/scheduler/namespaces.ts"
 
 /** A pod that counts on a node. */
 export interface Placed {
@@ -20,6 +21,8 @@ export interface Placed {
 export interface Around {
   readonly nodes: ReadonlyArray<Node>
   readonly placed: ReadonlyArray<Placed>
+  /** If absent, no namespace has labels. */
+  readonly namespaces?: NamespaceTest | undefined
   /** The pod's claims. Absent if it has none. */
   readonly claims?: Claims
   /** If the default topology spread constraints apply, the uid of the pod's controller. */
@@ -52,11 +55,11 @@ export const collide = (pod: Pod, other: Pod): boolean => hostPorts(pod.spec).so
 
 /** True if the affinity term of `by` selects `other`. */
 export const termSelects = (
-  { labelSelector, namespaces = [], namespaceSelector }: Term, by: Pod, other: Pod
+  { labelSelector, namespaces = [], namespaceSelector }: Term, by: Pod, other: Pod, test = withoutLabels
 ): boolean => {
-  const isAnywhere = namespaceSelector !== undefined && Object.keys(namespaceSelector).length === 0
+  const isSelected = namespaceSelector !== undefined && test(namespaceSelector, other.metadata.namespace)
   const where = namespaces.length === 0 && namespaceSelector === undefined ? [by.metadata.namespace] : namespaces
-  return (isAnywhere || where.includes(other.metadata.namespace)) && matchesSelector(labelSelector, other)
+  return (isSelected || where.includes(other.metadata.namespace)) && matchesSelector(labelSelector, other)
 }
 type Side = { readonly requiredDuringSchedulingIgnoredDuringExecution?: ReadonlyArray<Term> } | undefined
 export const requiredTerms = (side: Side): ReadonlyArray<Term> =>
@@ -112,15 +115,15 @@ export const topologySpread = (pod: Pod, around: Around): Demand => {
 }
 
 /** True if the other pod matches all of the pod's required affinity terms. */
-export const matchesAffinity = (pod: Pod, other: Pod): boolean =>
-  requiredTerms(pod.spec.affinity?.podAffinity).every((term) => termSelects(term, pod, other))
-const affinityMatches = (pod: Pod, { placed }: Around): ReadonlyArray<Placed> =>
-  placed.filter((other) => matchesAffinity(pod, other.pod))
+export const matchesAffinity = (pod: Pod, other: Pod, namespaces?: NamespaceTest): boolean =>
+  requiredTerms(pod.spec.affinity?.podAffinity).every((term) => termSelects(term, pod, other, namespaces))
+const affinityMatches = (pod: Pod, { namespaces, placed }: Around): ReadonlyArray<Placed> =>
+  placed.filter((other) => matchesAffinity(pod, other.pod, namespaces))
 
 /** A pod with affinity to itself may be placed anywhere if no matching pod exists (satisfyPodAffinity, v1.36). */
 export const isFirstOfKind = (pod: Pod, around: Around): boolean => {
   const near = requiredTerms(pod.spec.affinity?.podAffinity)
-  return near.length > 0 && near.every((term) => termSelects(term, pod, pod)) && !affinityMatches(pod, around)
+  return near.length > 0 && matchesAffinity(pod, pod, around.namespaces) && !affinityMatches(pod, around)
     .some(({ node }) => near.some(({ topologyKey }) => domainOf(node, topologyKey) !== undefined))
 }
 
@@ -141,11 +144,12 @@ export const podAffinity = (pod: Pod, around: Around): Demand => {
   }
 }
 
-export const podAntiAffinity = (pod: Pod, { placed }: Around): Demand => {
+export const podAntiAffinity = (pod: Pod, { namespaces, placed }: Around): Demand => {
   const avoided = requiredTerms(pod.spec.affinity?.podAntiAffinity)
-    .map((term) => ({ term, of: placed.filter(({ pod: other }) => termSelects(term, pod, other)) }))
+    .map((term) => ({ term, of: placed.filter(({ pod: other }) => termSelects(term, pod, other, namespaces)) }))
   const avoiding = placed.flatMap((other) => requiredTerms(other.pod.spec.affinity?.podAntiAffinity)
-    .filter((term) => termSelects(term, other.pod, pod) && domainOf(other.node, term.topologyKey) !== undefined)
+    .filter((term) => termSelects(term, other.pod, pod, namespaces))
+    .filter((term) => domainOf(other.node, term.topologyKey) !== undefined)
     .map((term) => ({ term, of: [other] })))
   return (node) => {
     if (avoided.some(({ of, term }) => isWith(node, term, of))) return "node(s) didn't match pod anti-affinity rules"
@@ -186,8 +190,11 @@ export const isBlockedByPods = (pod: Pod, around: Around): (node: Node) => boole
 
 export const countsFor = (pod: Pod, other: Pod): boolean => other.metadata.namespace === pod.metadata.namespace &&
   (pod.spec.topologySpreadConstraints ?? []).some((one) => counts(pod, one, other))
-export const isAvoidedBy = (pod: Pod, by: Pod): boolean =>
-  requiredTerms(by.spec.affinity?.podAntiAffinity).some((term) => termSelects(term, by, pod))
+export const isAvoidedBy = (pod: Pod, by: Pod, namespaces?: NamespaceTest): boolean =>
+  requiredTerms(by.spec.affinity?.podAntiAffinity).some((term) => termSelects(term, by, pod, namespaces))
+/** True if either pod avoids the other. */
+export const avoidEachOther = (pod: Pod, other: Pod, namespaces: NamespaceTest): boolean =>
+  isAvoidedBy(pod, other, namespaces) || isAvoidedBy(other, pod, namespaces)
 
 /** True if adding another pod to a node, or removing it, may change the plugin's result for the pod. */
 export const mattersTo = (plugin: string, pod: Pod, other: Pod, came: boolean): boolean => {
@@ -196,8 +203,8 @@ export const mattersTo = (plugin: string, pod: Pod, other: Pod, came: boolean): 
     case "NodePorts": return !came && collide(pod, other)
     case "PodTopologySpread": return countsFor(pod, other)
     case "InterPodAffinity": return came
-      ? requiredTerms(pod.spec.affinity?.podAffinity).every((term) => termSelects(term, pod, other))
-      : isAvoidedBy(pod, other) || isAvoidedBy(other, pod)
+      ? matchesAffinity(pod, other, anyNamespace)
+      : avoidEachOther(pod, other, anyNamespace)
     default: return false
   }
 }

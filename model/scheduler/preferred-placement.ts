@@ -12,7 +12,9 @@ import { type Around, domainOf, spreadOf, termSelects } from "#model/scheduler/i
 const most = 100 // MaxNodeScore
 
 /** The two pods' preferences about each other, as weights by topology key. */
-const preferences = (pod: Pod, other: Pod): ReadonlyArray<readonly [key: string, weight: number]> => {
+const preferences = (
+  pod: Pod, other: Pod, { namespaces }: Around
+): ReadonlyArray<readonly [key: string, weight: number]> => {
   const between = (by: Pod, of: Pod) => {
     const { podAffinity, podAntiAffinity } = by.spec.affinity ?? {}
     const weightedTerms = [
@@ -21,18 +23,20 @@ const preferences = (pod: Pod, other: Pod): ReadonlyArray<readonly [key: string,
       ...(podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
         .map(({ podAffinityTerm, weight }) => ({ term: podAffinityTerm, weight: -weight }))
     ]
-    return weightedTerms.filter(({ term }) => termSelects(term, by, of))
+    return weightedTerms.filter(({ term }) => termSelects(term, by, of, namespaces))
       .map(({ term, weight }) => [term.topologyKey, weight] as const)
   }
   // A placed pod's required affinity to the pod has weight 1 (hardPodAffinityWeight).
   const required = other.spec.affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []
   return [...between(pod, other), ...between(other, pod),
-    ...required.filter((term) => termSelects(term, other, pod)).map(({ topologyKey }) => [topologyKey, 1] as const)]
+    ...required.filter((term) => termSelects(term, other, pod, namespaces))
+      .map(({ topologyKey }) => [topologyKey, 1] as const)]
 }
 
 /** From 0 for the node with the lowest sum of weights to 100 for the node with the highest. */
-export const affinityScores = (pod: Pod, nodes: ReadonlyArray<Node>, { placed }: Around): ReadonlyArray<number> => {
-  const weightedTerms = placed.flatMap(({ node, pod: other }) => preferences(pod, other).map(([key, weight]) =>
+export const affinityScores = (pod: Pod, nodes: ReadonlyArray<Node>, around: Around): ReadonlyArray<number> => {
+  const { placed } = around
+  const weightedTerms = placed.flatMap(({ node, pod: other }) => preferences(pod, other, around).map(([key, weight]) =>
     ({ key, weight, domain: domainOf(node, key) })))
   const sums = nodes.map((node) => weightedTerms.reduce((sum, { domain, key, weight }) =>
     domain !== undefined && domainOf(node, key) === domain ? sum + weight : sum, 0))

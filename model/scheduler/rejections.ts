@@ -12,6 +12,7 @@ import {
   requiredTerms,
   spreadOf
 } from "#model/scheduler/inter-pod-constraints.ts"
+import type { NamespaceTest } from "#model/scheduler/namespaces.ts"
 
 const labelsText = (node: Node, keys: ReadonlyArray<string>): string =>
   [...new Set(keys)].map((key) => `${key} ${valueText(domainOf(node, key))}`).join(", ")
@@ -34,8 +35,10 @@ export const unmatchedLabels = ({ spec: { affinity, nodeSelector = {} } }: Pod, 
   return `which${labels} matches no term of its node affinity ${valueText(terms)}`
 }
 
-export const avoidedPod = (pod: Pod, node: Node, placed: ReadonlyArray<Placed>): string => {
-  const other = placed.find((one) => podAntiAffinity(pod, { nodes: [], placed: [one] })(node) !== undefined)!
+export const avoidedPod = (pod: Pod, node: Node, placed: ReadonlyArray<Placed>, namespaces?: NamespaceTest): string => {
+  const other = placed.find(
+    (one) => podAntiAffinity(pod, { namespaces, nodes: [], placed: [one] })(node) !== undefined
+  )!
   return `${objectText(other.pod)} on ${other.node.metadata.name} is in the same domain`
 }
 

@@ -5,8 +5,10 @@ import type { PodDisruptionBudget } from "#model/objects/pod-disruption-budget.t
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { add, hasDefaultScheduler, nodeOf, type Sums } from "#model/scheduler/fit.ts"
+import { add, hasDefaultScheduler, type Labelled, nodeOf, type Sums } from "#model/scheduler/fit.ts"
 import { type Placed, requiredTerms } from "#model/scheduler/inter-pod-constraints.ts"
+import { type NamespaceCache, namespacesIn, type NamespaceTest } from "#model/scheduler/namespaces.ts"
+import type { Capacity } from "#model/scheduler/storage-capacity.ts"
 
 export const isGated = ({ spec }: Pod): boolean => (spec.schedulingGates ?? []).length > 0
 export const isPending = (pod: Pod): boolean =>
@@ -19,8 +21,9 @@ export const nominationOf = ({ status }: Pod): string => status.nominatedNodeNam
 export const hasAntiAffinity = ({ spec }: Pod): boolean => requiredTerms(spec.affinity?.podAntiAffinity).length > 0
 export const onNode = (pod: Pod, nodeName: string): Pod => ({ ...pod, spec: { ...pod.spec, nodeName } })
 
-/** The informer caches of nodes and pods. */
+/** The informer caches of nodes, pods and namespaces. */
 export interface Caches {
+  readonly namespaces?: NamespaceCache
   readonly nodes: { all(): ReadonlyArray<Node>; named(name: string): Node | undefined }
   readonly pods: { all(): ReadonlyArray<Pod>; by(index: "node", name: string): ReadonlyArray<Pod> }
 }
@@ -56,6 +59,12 @@ export class Cluster {
 
   node(name: string): Node | undefined {
     return this.#caches.nodes.named(name)
+  }
+
+  readonly namespaces: NamespaceTest = namespacesIn({ named: (name) => this.namespace(name) })
+
+  namespace(name: string): Labelled | undefined {
+    return this.#caches.namespaces?.named(name)
   }
 
   podsOn(name: string): ReadonlyArray<Pod> {
@@ -125,6 +134,8 @@ export interface Storage {
   versions<R extends StorageResource>(resource: R, key: string): ReadonlyArray<Objects[R] | undefined>
   /** The most VolumeAttachments that it may have read for the node. */
   attachmentsOn(node: string): number
+  /** What it may have read about the capacity of a StorageClass. Undefined if its driver has never tracked that. */
+  capacityOf?(storageClass: Objects["storageclasses"]): Capacity | undefined
 }
 
 export interface View {

@@ -11,6 +11,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { annotationOf, claimsOf, isForeignClaim, noProvisioner, selectedNode } from "#model/objects/volume-constants.ts"
 import { exceedsLimit, isBound, isExclusive, isInPlace, isReachable } from "#model/scheduler/claims.ts"
 import { nodeOf } from "#model/scheduler/fit.ts"
+import { surelyHasCapacity } from "#model/scheduler/storage-capacity.ts"
 import { type Binding, requirement, type Storage, type View } from "#model/scheduler/view.ts"
 
 export const claimVersions = (storage: Storage, key: string): ReadonlyArray<Claim> =>
@@ -66,7 +67,8 @@ const isSurelyUsable = (storage: Storage, pod: Pod, claim: Claim | undefined, no
       (one) =>
         one?.volumeBindingMode === "WaitForFirstConsumer" &&
         one.provisioner !== noProvisioner &&
-        allowsTopology(one, node)
+        allowsTopology(one, node) &&
+        surelyHasCapacity(storage.capacityOf?.(one), claim, node)
     )
 }
 

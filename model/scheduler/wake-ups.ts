@@ -3,11 +3,13 @@
  * one of these may the pod wait for the periodic flush. One that upstream calls a bug has a known defect of its name.
  */
 import { equal } from "#model/objects/equality.ts"
+import type { Namespace } from "#model/objects/namespace.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { hasAffinity, mustSpread } from "#model/scheduler/binding-rules.ts"
-import { selectsNode } from "#model/scheduler/fit.ts"
+import { type Labelled, matchesSelector, selectsNode } from "#model/scheduler/fit.ts"
 import {
+  avoidEachOther,
   countsFor,
   domainOf,
   isAvoidedBy,
@@ -17,12 +19,17 @@ import {
   requiredTerms,
   termSelects
 } from "#model/scheduler/inter-pod-constraints.ts"
+import { allTermsOf, type NamespaceTest, withoutLabels } from "#model/scheduler/namespaces.ts"
 import { type Cluster, hasAntiAffinity } from "#model/scheduler/view.ts"
 
-/** A change of a node, or of a pod that counts on one. Undefined stands for one that is absent or does not count. */
+/**
+ * A change of a node, of a pod that counts on one, or of a namespace's labels. Undefined stands for one that is absent
+ * or does not count.
+ */
 export type ClusterChange =
   | { readonly kind: "Pod"; readonly before: Pod | undefined; readonly after: Pod | undefined }
   | { readonly kind: "Node"; readonly before: Node | undefined; readonly after: Node | undefined }
+  | { readonly kind: "Namespace"; readonly before: Namespace | undefined; readonly after: Namespace | undefined }
 
 export interface OmittedWakeUp {
   readonly name: string
@@ -32,7 +39,8 @@ export interface OmittedWakeUp {
   readonly applies: (pod: Pod, change: ClusterChange, cluster: Cluster) => boolean
 }
 
-const isAvoided = (pod: Pod, cluster: Cluster): boolean => cluster.avoiding.some((other) => isAvoidedBy(pod, other.pod))
+const isAvoided = (pod: Pod, cluster: Cluster): boolean =>
+  cluster.avoiding.some((other) => isAvoidedBy(pod, other.pod, cluster.namespaces))
 
 /** For each anti-affinity term of `by`, whether it selects the other pod. */
 const avoidances = (by: Pod, other: Pod | undefined): ReadonlyArray<boolean> =>
@@ -49,7 +57,39 @@ const endsSomeAvoidance = (pod: Pod, before: Pod, after: Pod | undefined): boole
   return was.some((matched, index) => matched && !is[index]) || theirs.includes(true)
 }
 
+/** True if a required term that decides on the pod gives different results for the two pods under the two tests. */
+const dependsOnTest = (pod: Pod, other: Pod, first: NamespaceTest, second: NamespaceTest): boolean =>
+  matchesAffinity(pod, other, first) !== matchesAffinity(pod, other, second) ||
+  isAnyTermChanged(pod, other, first, second) ||
+  isAnyTermChanged(other, pod, first, second)
+
+const isAnyTermChanged = (by: Pod, other: Pod, first: NamespaceTest, second: NamespaceTest): boolean =>
+  requiredTerms(by.spec.affinity?.podAntiAffinity).some(
+    (term) => termSelects(term, by, other, first) !== termSelects(term, by, other, second)
+  )
+
 export const omittedWakeUps: ReadonlyArray<OmittedWakeUp> = [
+  {
+    name: "no-wake-up-for-namespace-labels",
+    source: "plugins/interpodaffinity EventsToRegister",
+    applies: (pod, change, cluster) => {
+      if (change.kind !== "Namespace") return false
+      const terms = [pod, ...cluster.avoiding.map((other) => other.pod)].flatMap(allTermsOf)
+      return terms.some(({ namespaceSelector }) => {
+        const matches = (namespace: Labelled = { metadata: {} }): boolean =>
+          matchesSelector(namespaceSelector, namespace)
+        return matches(change.before) !== matches(change.after)
+      })
+    }
+  },
+  {
+    // The hint matches each namespaceSelector against no labels.
+    name: "no-wake-up-for-selected-namespace",
+    source: "plugins/interpodaffinity isSchedulableAfterPodChange",
+    applies: (pod, change, { namespaces }) =>
+      change.kind === "Pod" &&
+      [change.before, change.after].some((other) => other && dependsOnTest(pod, other, namespaces, withoutLabels))
+  },
   {
     // A terminating pod stops counting for topology spread, but only its removal is an event.
     name: "no-wake-up-for-terminating-pod",
@@ -80,14 +120,16 @@ export const omittedWakeUps: ReadonlyArray<OmittedWakeUp> = [
     name: "no-wake-up-for-last-affinity-match",
     source: "plugins/interpodaffinity isSchedulableAfterPodChange, isSchedulableAfterNodeChange",
     applies: (pod, change, cluster) => {
-      if (!hasAffinity(pod) || change.before === undefined) return false
-      const matches = (other: Pod | undefined): boolean => other !== undefined && matchesAffinity(pod, other)
+      if (!hasAffinity(pod) || change.before === undefined || change.kind === "Namespace") return false
+      const { namespaces } = cluster
+      const matches = (other: Pod | undefined): boolean =>
+        other !== undefined && matchesAffinity(pod, other, namespaces)
       if (change.kind === "Pod" && (!matches(change.before) || matches(change.after))) return false
       const { uid } = change.before.metadata
       const placed = cluster.placed.filter(
         (other) => ![other.pod, other.node].some(({ metadata }) => metadata.uid === uid)
       )
-      return !isFirstOfKind(pod, { nodes: [], placed: cluster.placed }) && isFirstOfKind(pod, { nodes: [], placed })
+      return !isFirstOfKind(pod, cluster) && isFirstOfKind(pod, { namespaces, nodes: [], placed })
     }
   },
   {
@@ -103,7 +145,7 @@ export const omittedWakeUps: ReadonlyArray<OmittedWakeUp> = [
     applies: (pod, change, cluster) =>
       change.kind === "Node" &&
       change.after === undefined &&
-      cluster.podsOn(change.before!.metadata.name).some((other) => isAvoidedBy(pod, other) || isAvoidedBy(other, pod))
+      cluster.podsOn(change.before!.metadata.name).some((other) => avoidEachOther(pod, other, cluster.namespaces))
   },
   {
     // For a new or relabelled node the hint reads the terms of the pod, and not those of the pods that avoid it.

@@ -15,8 +15,9 @@ const ofPods = {
     - The sum over its containers and its sidecars.
     - The largest sum of one other init container and the sidecars before it.
 
+    A request in the pod's own spec.resources takes the place of these two.
     Each quantity is rounded up to an integer: thousandths for cpu, and whole units for all else. Limits do not count.
-    Unlike Kubernetes, Plimsoll counts neither the pod's own spec.resources nor a resize in progress.`,
+    Unlike Kubernetes, Plimsoll does not count a resize in progress.`,
   quantity: `A decimal number with an optional suffix. n, u and m divide it by 10^9, 10^6 and 1,000. k, M, G, T, P and E
     multiply it by the powers of 1,000, and Ki, Mi, Gi, Ti, Pi and Ei by those of 1,024. An exponent, as in 12e6, may
     take the suffix's place.`,
@@ -38,9 +39,9 @@ const ofSelectors = {
     operators In, NotIn, Exists and DoesNotExist as in a node selector term. So NotIn matches a pod without the label.
     An absent selector matches no pod, and an empty one every pod.`,
   selects: `A term of pod affinity or anti-affinity selects a pod that its label selector matches, in these namespaces:
-    - Every namespace, if its namespaceSelector is {}.
     - That of the pod that has the term, if it has neither namespaces nor a namespaceSelector.
-    - Otherwise those in its namespaces. Plimsoll does not specify a namespaceSelector that is not empty.
+    - Otherwise those in its namespaces, and those whose labels its namespaceSelector matches. So {} selects every
+      namespace. A namespace that is not cached has no labels.
 
     The API server has already merged matchLabelKeys and mismatchLabelKeys into the selector.`,
   domain: `For a topologyKey, the nodes that have the same value of that label. A node without the label is in no
@@ -60,10 +61,14 @@ const ofSpread = {
 }
 
 const ofChoice = {
+  "storage capacity": `It limits the nodes for an unbound PVC if the CSIDriver of its class's provisioner has
+    storageCapacity. Then one CSIStorageCapacity of that class, in any namespace, must have a nodeTopology that matches
+    the node. Its maximumVolumeSize, or without one its capacity, must be at least the PVC's request.`,
   fits: "The pod fits on a node, and the node is feasible, if the rule passesFilters allows that binding.",
   score: `The sum of these, each from 0 to 100, rounded down, and multiplied by its weight:
     - Free resources, weight 1: the mean over cpu and memory of the free percentage after the placement. A container
-      without a request counts as 100m and 200 MiB here.
+      without a request counts as 100m and 200 MiB here. The pod's own spec.resources does not count. That of a pod on
+      the node does, and then the defaults apply only to a resource that nothing in that pod requests.
     - Balance, weight 1: 50 + (50 + after - before) / 2, for the balance with and without the pod. The balance is 100
       less half the difference of the used percentages of cpu and memory. It is 0 for a pod that requests neither.
     - Taints, weight 3: 100 without a PreferNoSchedule taint that the pod does not tolerate, down to 0 for the most.

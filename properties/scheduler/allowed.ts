@@ -12,7 +12,14 @@ import { hasAffinity, mustSpread } from "#model/scheduler/binding-rules.ts"
 import { isExclusive } from "#model/scheduler/claims.ts"
 import { rules } from "#model/scheduler/decision.ts"
 import { nodeOf, priorityOf, toleratesCordon } from "#model/scheduler/fit.ts"
-import { countsFor, isAvoidedBy, matchesAffinity, usesHostPorts } from "#model/scheduler/inter-pod-constraints.ts"
+import {
+  avoidEachOther,
+  countsFor,
+  isAvoidedBy,
+  matchesAffinity,
+  usesHostPorts
+} from "#model/scheduler/inter-pod-constraints.ts"
+import { anyNamespace } from "#model/scheduler/namespaces.ts"
 import { hasAntiAffinity, isPlaced, isWaiting, type Requirement, type View, type Write } from "#model/scheduler/view.ts"
 import { stateCondition } from "#model/specification.ts"
 import type { History } from "#properties/framework/history.ts"
@@ -188,8 +195,8 @@ const interPodFilters: ReadonlyArray<Property> = [
       history
         .part(Constraints)
         .antiAffineIn(history.now.pods)
-        .some((other) => isPlaced(other) && isAvoidedBy(pod, other)),
-    search: besideCounted((pod, other) => isAvoidedBy(pod, other) || isAvoidedBy(other, pod))
+        .some((other) => isPlaced(other) && isAvoidedBy(pod, other, anyNamespace)),
+    search: besideCounted((pod, other) => avoidEachOther(pod, other, anyNamespace))
   }),
   binding({
     id: "pod-affinity-respected",
@@ -199,7 +206,7 @@ const interPodFilters: ReadonlyArray<Property> = [
     invariants: [66],
     conditions: ["respectsAffinity"],
     appliesTo: ({ pod }) => hasAffinity(pod),
-    search: inSomeOrder(matchesAffinity)
+    search: inSomeOrder((pod, other) => matchesAffinity(pod, other, anyNamespace))
   }),
   binding({
     id: "topology-spread-respected",
@@ -286,7 +293,7 @@ const inAnyCluster: Searcher = (history) => ({
       write = { ...write, earlierVictims: new Set() }
     }
     const result = inSomeView(history, decision, { hindsight }, (view) => problemIn(view, write))
-    return (typeof result === "string" && exemptionOfFailure(history, decision)) || result
+    return (typeof result === "string" && exemptionOfFailure(decision)) || result
   }
 })
 

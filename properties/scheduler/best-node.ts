@@ -9,7 +9,6 @@ import { onNode, type View } from "#model/scheduler/view.ts"
 import type { History } from "#properties/framework/history.ts"
 import { nodeChanges } from "#properties/framework/obstacles/placement-changes.ts"
 import { type Exemption, type Property, withTraits } from "#properties/framework/property.ts"
-import { dependsOnNamespaces, namespaceSelector } from "#properties/framework/obstacles/constraints.ts"
 import { type Decision, Decisions } from "#properties/scheduler/decisions.ts"
 import { decisionRule, type Hindsight, type Judgement } from "#properties/scheduler/hindsight.ts"
 import { podsInFlight, subsetsOf } from "#properties/scheduler/placement-order.ts"
@@ -31,7 +30,6 @@ const scoredChanges = {
 /** Why the properties cannot compute the scores that the scheduler saw, if they cannot. */
 const exemptionOf = (history: History, { pod }: Decision, hindsight: Hindsight): Exemption | undefined => {
   if (hindsight.nominatedBefore(pod).length > 0) return nominatedPods
-  if (dependsOnNamespaces(history, pod)) return namespaceSelector
   // The default spread constraints also count the other pods of a Service.
   const isInService = history.now.services
     .by("namespace", pod.metadata.namespace)

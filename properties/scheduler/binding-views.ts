@@ -9,7 +9,7 @@ import type { History } from "#properties/framework/history.ts"
 import { nodeChanges } from "#properties/framework/obstacles/placement-changes.ts"
 import type { Commit, Read } from "#properties/framework/history/possible-views.ts"
 import type { Exemption } from "#properties/framework/property.ts"
-import { Constraints, namespaceSelector, selectsNamespaces } from "#properties/framework/obstacles/constraints.ts"
+import { Constraints } from "#properties/framework/obstacles/constraints.ts"
 import { countedBindings, type Decision } from "#properties/scheduler/decisions.ts"
 import type { Hindsight } from "#properties/scheduler/hindsight.ts"
 import { type Placement, someOrderAllows } from "#properties/scheduler/placement-order.ts"
@@ -58,7 +58,11 @@ export const onItsNode =
   (history) => ({
     isFinal: true,
     find: (binding, _, problemIn) => {
-      const search = { ...countedBeside(history, binding, matters), nodes: changesOfNode(binding) }
+      const search = {
+        ...countedBeside(history, binding, matters),
+        nodes: changesOfNode(binding),
+        ignoresNamespaces: true
+      }
       if (!reportsAbsence) return withNode(history, binding, search, problemIn)
       return inSomeView(history, binding, search, (view) => problemIn(view, binding.write))
     }
@@ -106,7 +110,6 @@ export const inSomeOrder =
         .map(({ object, uid }) => ({ pod: object, binding: bindings.get(uid) }))
     }
     const find = (binding: Decision, hindsight: Hindsight | undefined, problemIn: ProblemIn): Result => {
-      if (selectsNamespaces(binding.pod)) return namespaceSelector
       const check = (one: Decision, all: ReadonlyArray<Placement>, counted: ReadonlyArray<Placement>): Result => {
         const pods = (pod: Pod): Read<Pod> => ({ only: (other) => isPlaced(other) && matters(pod, other) })
         return withNode(history, one, { pods, order: { placements: podsOf(all), counted: podsOf(counted) } }, problemIn)

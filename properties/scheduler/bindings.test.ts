@@ -44,6 +44,14 @@ const filters = [
   ],
   ["node-affinity-respected", "nodeSelector", () => cluster().pod("p", { nodeSelector: { zone: "b" } })],
   ["no-overcommit", "5000 cpu of 4000", () => cluster().pod("q", { cpu: 4, nodeName: "a" }).pod("p")],
+  [
+    "no-overcommit",
+    "4500 cpu of 4000",
+    () =>
+      cluster()
+        .pod("q", { resources: { requests: { cpu: "3500m" } }, nodeName: "a" })
+        .pod("p")
+  ],
   ["bound-node-feasible", "5000 cpu of 4000", () => cluster().pod("q", { cpu: 4, nodeName: "a" }).pod("p")],
   [
     "host-ports-respected",
@@ -227,4 +235,72 @@ it("the scores profile wants the emptier node", () => {
     cluster().pod("q", { cpu: 2, nodeName: "a" }).pod("p").wait().bind("p", node).check("best-node-chosen")
   expect(outcome("b")).toBe("held")
   expect(outcome("a")).toMatch(/was bound to a with the score \d+, but b has/)
+})
+
+describe("a namespaceSelector", () => {
+  const beside = (trace, side, operator) => {
+    const term = { ...web, namespaceSelector: { matchExpressions: [{ key: "team", operator, values: ["a"] }] } }
+    const affinity = { [side]: { requiredDuringSchedulingIgnoredDuringExecution: [term] } }
+    return trace.pod("q", { nodeName: "a" }).pod("p", { affinity, app: "db" }).wait()
+  }
+  const ofTeam = (team) => cluster().namespace({ team })
+  const apart = (trace) => trace.bind("p", "a").check("pod-anti-affinity-respected")
+  const near = (trace) => trace.bind("p", "a").check("pod-affinity-respected")
+
+  it("selects by the labels in some view of the scheduler", () => {
+    expect(apart(beside(ofTeam("a"), "podAntiAffinity", "In"))).toContain("anti-affinity rules")
+    expect(apart(beside(ofTeam("b"), "podAntiAffinity", "In"))).toBe("held")
+    expect(apart(beside(ofTeam("b"), "podAntiAffinity", "In").namespace({ team: "a" }))).toBe("held")
+    expect(near(beside(ofTeam("b"), "podAffinity", "In"))).toContain("affinity rules")
+  })
+
+  it("is exempt only without the Namespace, or for the known defect", () => {
+    expect(near(beside(cluster(), "podAffinity", "In"))).toBe("namespace-selector")
+    expect(near(beside(ofTeam("a"), "podAffinity", "NotIn"))).toBe("excluded-namespace-selected")
+    const far = beside(ofTeam("b"), "podAffinity", "NotIn").bind("p", "b")
+    expect(far.check("pod-affinity-respected")).toContain("affinity rules")
+  })
+})
+
+describe("storage capacity", () => {
+  const ofCluster = (kind, name, fields) => objectOf(kind, name, fields, { namespace: undefined })
+  const claim = (annotations) => claimOf("data", { storageClassName: "fast" }, annotations)
+  const withPool = (capacity) =>
+    cluster()
+      .put("csidrivers", ofCluster("CSIDriver", "d", { spec: { storageCapacity: true } }))
+      .put(
+        "storageclasses",
+        ofCluster("StorageClass", "fast", { provisioner: "d", volumeBindingMode: "WaitForFirstConsumer" })
+      )
+      .put(
+        "csistoragecapacities",
+        objectOf("CSIStorageCapacity", "pool", { storageClassName: "fast", nodeTopology: {}, capacity })
+      )
+      .put("persistentvolumeclaims", claim({}))
+      .pod("p", uses("data"))
+      .wait()
+
+  it("must suffice on the selected node", () => {
+    const selected = (trace) =>
+      trace
+        .write("persistentvolumeclaims", claim({ "volume.kubernetes.io/selected-node": "a" }))
+        .check("selected-node-usable")
+    expect(selected(withPool("1Gi"))).toBe("held")
+    expect(selected(withPool("1023Mi"))).toContain("storage capacity")
+  })
+
+  it("lets a pod go unreported only while its volume may be provisioned", () => {
+    const unreported = (trace, wait_ms) => trace.wait(wait_ms).node("c").checkAtRest("pending-pod-reported")
+    const selected = () =>
+      withPool("1Gi").write("persistentvolumeclaims", claim({ "volume.kubernetes.io/selected-node": "a" }))
+    expect(unreported(selected(), 300_000)).toBeUndefined()
+    expect(unreported(selected(), 700_000)).toContain("PodScheduled")
+    expect(unreported(withPool("1Gi"), 300_000)).toContain("PodScheduled")
+  })
+
+  it("justifies a rejection only if it is too small", () => {
+    const rejected = (trace) => trace.reject("p").check("unschedulable-only-if-no-node-fits")
+    expect(rejected(withPool("1023Mi"))).toBe("held")
+    expect(rejected(withPool("1Gi"))).toContain("fitsNowhere")
+  })
 })

@@ -4,7 +4,11 @@ import { isBound } from "#model/scheduler/claims.ts"
 import { nodeFor } from "#model/scheduler/due.ts"
 import { isWaiting, type Storage } from "#model/scheduler/view.ts"
 import { CommittedCluster } from "#properties/framework/obstacles/committed-cluster.ts"
-import { Constraints, dependsOnNamespaces, namespaceSelector } from "#properties/framework/obstacles/constraints.ts"
+import {
+  Constraints,
+  dependsOnUnknownNamespace,
+  unknownNamespace
+} from "#properties/framework/obstacles/constraints.ts"
 import { eventually, type Eventually } from "#properties/framework/property.ts"
 
 export const podWithBoundClaimsIsScheduled: Eventually = eventually({
@@ -18,7 +22,7 @@ export const podWithBoundClaimsIsScheduled: Eventually = eventually({
     const claims = claimsOf(pod).map((key) => now.persistentvolumeclaims.named(key))
     return claims.length > 0 && claims.every((claim) => claim !== undefined && isBound(claim))
   },
-  unless: [{ ...namespaceSelector, when: (pod, { history }) => dependsOnNamespaces(history, pod) }],
+  unless: [{ ...unknownNamespace, when: (pod, { history }) => dependsOnUnknownNamespace(history, pod) }],
   check: (pod, { history, now }) => {
     if (!isWaiting(pod)) return true
     const view = history.part(CommittedCluster).viewOf(now, pod)

@@ -3,8 +3,11 @@ import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import { externalWriter } from "#model/events/api-server.ts"
 import { isNodeAgent, replaceable } from "#model/events/replaceable.ts"
+import { bindTimeout_ms } from "#model/limits/storage.ts"
 import type { Lease } from "#model/objects/lease.ts"
+import { annotationOf, claimsOf, selectedNode } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
+import { isBound } from "#model/scheduler/claims.ts"
 import { hasDefaultScheduler, nodeOf } from "#model/scheduler/fit.ts"
 import { objectsAt } from "#properties/framework/event-objects.ts"
 import { committed, type History } from "#properties/framework/history.ts"
@@ -35,11 +38,18 @@ const ableToReport_ms = ({ able, at_ms }: History, from_ms: number): number => {
   return Math.max(recovered_ms, able.running_ms("scheduler", [], { from_ms, to_ms: at_ms }))
 }
 
+/** Source: BindPodVolumes in plugins/volumebinding/binder.go, v1.36. */
+const isBeingProvisioned = ({ at_ms, now: { persistentvolumeclaims: claims } }: History, key: string): boolean => {
+  const claim = claims.named(key)
+  if (claim === undefined || isBound(claim) || annotationOf(claim, selectedNode) === undefined) return false
+  return at_ms - claims.versions(claim.metadata.uid).at(-1)!.at_ms < bindTimeout_ms + request_ms
+}
+
 const attemptsEveryPod = eventually({
   id: "scheduler.pending-pod-reported",
   says: "at quiescence every pod that waits for the scheduler is bound or reports why not",
   releasedBy: ["pods/status", "pods/binding"],
-  invariants: [68], each: "pods", needs: ["leases", "times"],
+  invariants: [68], each: "pods", needs: ["leases", "times"], optional: ["persistentvolumeclaims"],
   while: (pod) => nodeOf(pod) === "" && pod.metadata.deletionTimestamp === undefined && !isOver(pod)
     && hasDefaultScheduler(pod) && (pod.spec.schedulingGates ?? []).length === 0,
   // A renewal of the Lease shows that a scheduler has had the time for a cycle and its write.
@@ -50,7 +60,9 @@ const attemptsEveryPod = eventually({
     // A run shows when the process was able to work, and a scheduler there need not use a Lease.
     if (history.requests.hasFaults) return ableToReport_ms(history, changed_ms) < request_ms
     return (history.holders.of("kube-scheduler", changed_ms)?.renewed_ms ?? -Infinity) - changed_ms < request_ms
-  } }],
+  } }, { name: "waits-for-provisioner",
+    reason: "The scheduler has selected a node for a PVC of the pod, and waits up to ten minutes for its volume.",
+    when: (pod, { history }) => claimsOf(pod).some((key) => isBeingProvisioned(history, key)) }],
   check: ({ status: { conditions = [] } }) => conditions.some(({ reason, status, type }) =>
     type === "PodScheduled" && status === "False" && reason !== "SchedulingGated")
     || "is pending, but no scheduler has set PodScheduled=False with a reason"

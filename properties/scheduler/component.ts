@@ -12,7 +12,11 @@ import { committed, type History } from "#properties/framework/history.ts"
 import { slow, viewLag_ms } from "#properties/framework/history/bounds.ts"
 import type { Exemption } from "#properties/framework/property.ts"
 import { CommittedCluster, type LoggedChange } from "#properties/framework/obstacles/committed-cluster.ts"
-import { Constraints, dependsOnNamespaces, namespaceSelector } from "#properties/framework/obstacles/constraints.ts"
+import {
+  Constraints,
+  dependsOnUnknownNamespace,
+  unknownNamespace
+} from "#properties/framework/obstacles/constraints.ts"
 import { Decisions } from "#properties/scheduler/decisions.ts"
 import { schedulingQueue } from "#properties/scheduler/placements.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
@@ -49,8 +53,11 @@ const waitsForFlush = (history: History, pod: Pod, revision: number): ReadonlyAr
   if (!hasInterPodConstraints(pod) && history.part(Constraints).antiAffine.size === 0) return []
   const clusters = history.part(CommittedCluster)
   const created = history.now.pods.first(pod.metadata.uid)!
+  const ofNodes_ms = history.able.observedUntil_ms("scheduler", "nodes", created.at_ms)
+  const ofNamespaces_ms = history.able.observedUntil_ms("scheduler", "namespaces", created.at_ms)
   for (const logged of clusters.log.toReversed()) {
-    if (logged.at_ms < history.able.observedUntil_ms("scheduler", "nodes", created.at_ms)) break
+    if (logged.at_ms < Math.min(ofNodes_ms, ofNamespaces_ms)) break
+    if (logged.at_ms < (logged.change.kind === "Namespace" ? ofNamespaces_ms : ofNodes_ms)) continue
     if (logged.revision > revision || isForcedDeletion(logged, clusters.log)) continue
     const store = history.at(logged.revision - 1)
     const cluster = clusters.clusterOf(store)
@@ -64,7 +71,7 @@ const waitsForFlush = (history: History, pod: Pod, revision: number): ReadonlyAr
 const waitsOf = (history: History, pod: Pod, cause: Change | undefined): ReadonlyArray<Postponement> => {
   // The cause is searched for only once the work is overdue, which the end of a recording does not wait for.
   if (cause === undefined && history.end_ms === undefined) return []
-  if (dependsOnNamespaces(history, pod)) return [{ exemption: namespaceSelector, until_ms: Infinity }]
+  if (dependsOnUnknownNamespace(history, pod)) return [{ exemption: unknownNamespace, until_ms: Infinity }]
   const waits = [...waitsForFlush(history, pod, cause?.revision ?? Infinity)]
   const ahead = cause === undefined ? 0 : history.part(CommittedCluster).waitingAt(cause.line) - 1
   if (ahead > 0) waits.push({ exemption: podsAhead, until_ms: cause!.line.at_ms + perPodAhead_ms * ahead })
@@ -107,7 +114,8 @@ export const scheduler: Component<View, Write> = {
   process: "scheduler",
   queues: [schedulingQueue],
   of: "pods",
-  reads: ["pods", "nodes"],
+  reads: ["pods", "nodes", "namespaces"],
+  optional: ["namespaces"],
   specification,
   explainsItself: true,
   // An attempt that finds no node need not make a request, so each pod is allowed the longest back-off.

@@ -100,8 +100,15 @@ describe("a wake-up that Kubernetes omits", () => {
   const spread = { topologySpreadConstraints: [{ ...term("web"), maxSkew: 1, whenUnsatisfiable: "DoNotSchedule" }] }
   const avoidsWeb = { ...required("podAntiAffinity", term("web")), app: "db" }
   const waiting = (trace, spec = {}) => trace.pod("p", spec).wait(30_000)
+  const avoidingTeam = () =>
+    waiting(
+      oneNode().namespace({ team: "a" }).pod("q", { nodeName: "a" }).wait(60_000),
+      required("podAntiAffinity", { ...term("web"), namespaceSelector: { matchLabels: { team: "a" } } })
+    )
   /** In each cluster, p then fits on node a. */
   const omitted = {
+    "selected-namespace": () => avoidingTeam().remove("q"),
+    "namespace-labels": () => avoidingTeam().namespace({ team: "b" }),
     "terminating-pod": () => waiting(oneNode().pod("q", { nodeName: "a" }), spread).preempt("q"),
     "node-selection": () =>
       waiting(oneNode().pod("q", { nodeName: "a" }), { ...spread, nodeSelector: { pool: "main" } }).node(
@@ -133,7 +140,16 @@ describe("a wake-up that Kubernetes omits", () => {
   it("is a known defect exactly if upstream calls it a bug", () => {
     const exempted = Object.fromEntries(Object.values(omitted).map((given) => [boundAfter(given(), 300_000), 1]))
     const sources = knownDefectsIn({ "scheduler.binds-promptly": { exempted } }).map(({ source }) => source)
-    expect(sources.toSorted()).toEqual(["kubernetes/kubernetes#139161", "kubernetes/kubernetes#141354"])
+    expect(sources.toSorted()).toEqual([
+      "kubernetes/kubernetes#139161",
+      "kubernetes/kubernetes#141354",
+      "kubernetes/kubernetes#141953"
+    ])
+  })
+
+  it("is not a label of a namespace that no term reads", () => {
+    const freed = avoidingTeam().namespace({ team: "a", other: "b" }).node("c")
+    expect(boundAfter(freed, 30_000)).toContain("it was done late")
   })
 
   it("is not the removal of a pod whose anti-affinity kept the pod out", () => {

@@ -6,6 +6,7 @@ import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { add, fits, isReady, nodeOf, priorityOf, type Sums } from "#model/scheduler/fit.ts"
 import { type Around, hasInterPodConstraints, isBlockedByPods } from "#model/scheduler/inter-pod-constraints.ts"
+import { namespacesIn } from "#model/scheduler/namespaces.ts"
 import type { History } from "#properties/framework/history.ts"
 
 /** The pods bound to each node. Maintained incrementally, since it is queried for every pod and node. */
@@ -102,6 +103,6 @@ export class Bound {
       const on = this.#now.nodes.named(one.node)
       return on === undefined ? [] : [{ pod: this.#now.pods.get(uid) ?? one.pod, node: on }]
     })
-    return { nodes: this.#now.nodes.all(), placed }
+    return { nodes: this.#now.nodes.all(), placed, namespaces: namespacesIn(this.#now.namespaces) }
   }
 }

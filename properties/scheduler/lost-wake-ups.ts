@@ -6,6 +6,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { selectsNode } from "#model/scheduler/fit.ts"
 import { interPodFilters, isFirstOfKind, noNeighbours } from "#model/scheduler/inter-pod-constraints.ts"
+import type { NamespaceTest } from "#model/scheduler/namespaces.ts"
 import { ByActor } from "#properties/framework/by-actor.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
@@ -32,6 +33,8 @@ class WakeUps {
   readonly #snapshots: Snapshots
   /** The revision that each pod's last cycle saw. */
   readonly #cycleRevisions = new ByActor<number>()
+  /** The namespaces that it saw. A later change of their labels requeues nothing. */
+  readonly #cycleNamespaces = new ByActor<NamespaceTest | undefined>()
   /** By actor: pods in flight, with the nodes that changed since they were popped. */
   readonly #inFlight = new Map<string, Map<string, Nodes>>()
   /** By actor: the unschedulable pods. */
@@ -81,12 +84,14 @@ class WakeUps {
       case "process.crashed":
       case "process.stopped":
         for (const map of [this.#inFlight, this.#unschedulable, this.#suspects]) map.delete(event.process)
+        this.#cycleNamespaces.forget(event.process)
         for (const by of [this.#cycleRevisions, this.#preempting, this.#blockedByPods, this.#unnoticed]) {
           by.forget(event.process)
         }
         break
       case "scheduling.began":
         this.#cycleRevisions.set(actor, event.uid, event.revision)
+        this.#cycleNamespaces.set(actor, event.uid, this.#snapshots.namespaces(actor))
         break
       case "schedulingQueue.popped":
         this.#leave(actor, entity)
@@ -219,7 +224,8 @@ class WakeUps {
         (was.metadata.deletionTimestamp === undefined) !== (other.metadata.deletionTimestamp === undefined)
         || !sameRecord(usersLabels(was), usersLabels(other))))
     const certain = around.placed.filter(({ pod: other }) => pods.get(other.metadata.uid)?.isAssumed === false)
-    return isNew || [around, { ...around, placed: certain }].some((neighbours) =>
+    const asAttempted = { ...around, namespaces: this.#cycleNamespaces.get(actor, pod.metadata.uid) }
+    return isNew || [around, asAttempted, { ...around, placed: certain }].some((neighbours) =>
       Object.values(interPodFilters).some((of) => of(pod, neighbours)(node) !== undefined))
   }
 

@@ -9,6 +9,7 @@ import { bytesOf, imagesOf } from "#model/scheduler/images.ts"
 import type { KnownNode } from "#model/scheduler/plugins.ts"
 import type { History } from "#properties/framework/history.ts"
 import { backTo } from "#properties/framework/history/versioned.ts"
+import { capacityOf } from "#properties/framework/obstacles/storage-capacity.ts"
 
 type Watched = "csinodes" | "persistentvolumeclaims" | "persistentvolumes" | "storageclasses"
 
@@ -31,7 +32,8 @@ export const claimsFor = (
     const volume = observed("persistentvolumes", volumeName)
     const one = observed("storageclasses", storageClassName)
     // Where no volume can be provisioned, the result depends on the unbound volumes.
-    if (one?.provisioner === noProvisioner || (one?.allowedTopologies && volumeName === "")) isCertain = false
+    const isRestricted = one !== undefined && (one.allowedTopologies ?? capacityOf(now, one)) !== undefined
+    if (one?.provisioner === noProvisioner || (isRestricted && volumeName === "")) isCertain = false
     const waits = one?.volumeBindingMode === "WaitForFirstConsumer" && volumeName === ""
     return { key, claim, volume, waits, foreignTo: claim && isForeignClaim(pod, claim) ? keyOf(pod) : undefined }
   })

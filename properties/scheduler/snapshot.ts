@@ -6,10 +6,11 @@ import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { type Amounts, type Scored, scoredRequestsOf } from "#model/objects/requests.ts"
+import { type Amounts, placedRequestsOf, type Scored } from "#model/objects/requests.ts"
 import type { Place } from "#model/scheduler/cycle.ts"
 import { add, allocatableOf, isAllowedOn, lacks, priorityOf, type Sums } from "#model/scheduler/fit.ts"
 import { type Around, hasInterPodConstraints, noNeighbours } from "#model/scheduler/inter-pod-constraints.ts"
+import { namespacesIn, type NamespaceTest } from "#model/scheduler/namespaces.ts"
 import type { KnownNode } from "#model/scheduler/plugins.ts"
 import { spreadSetOf } from "#model/scheduler/preferred-placement.ts"
 import type { History } from "#properties/framework/history.ts"
@@ -158,6 +159,7 @@ export class Snapshots {
     const then = this.#history.at(revision).pods
     return {
       spreadSet,
+      namespaces: this.namespaces(actor),
       nodes: [...nodes.values()].map(({ node }) => node),
       placed: [...pods].flatMap(([uid, { attempted, node: name }]) => {
         const other = attempted ?? then.known(uid)
@@ -165,6 +167,12 @@ export class Snapshots {
         return other === undefined || node === undefined ? [] : [{ pod: other, node }]
       })
     }
+  }
+
+  /** The namespaces that the scheduler has reported by now. It reports them before each cycle. */
+  namespaces(actor: string): NamespaceTest | undefined {
+    const revision = this.#history.informers.revision(actor, "namespaces")
+    return revision === 0 ? undefined : namespacesIn(this.#history.at(revision).namespaces)
   }
 
   /**
@@ -228,7 +236,7 @@ export class Snapshots {
     const snapshot = this.of(actor)
     // A scheduler may observe a pod after its deletion.
     const pod = this.#now.pods.known(uid)
-    const scored = pod === undefined ? nothing : scoredRequestsOf(pod.spec)
+    const scored = pod === undefined ? nothing : placedRequestsOf(pod.spec)
     const attempted = isAssumed ? this.#history.at(snapshot.cycleRevision ?? 0).pods.get(uid) : undefined
     snapshot.pods.set(uid, { node, requests, scored, isAssumed, attempted })
     const { podAffinity, podAntiAffinity } = pod?.spec.affinity ?? {}

@@ -11,15 +11,16 @@ import { Feasibility } from "#model/scheduler/feasibility.ts"
 import { nodeOf, priorityOf } from "#model/scheduler/fit.ts"
 import { Cluster, nominationOf, type Storage, type Unconfirmed, type View } from "#model/scheduler/view.ts"
 import type { History } from "#properties/framework/history.ts"
-import { nodeChanges } from "#properties/framework/obstacles/placement-changes.ts"
+import { namespaceChanges, nodeChanges } from "#properties/framework/obstacles/placement-changes.ts"
 import type { PossibleViews, Read } from "#properties/framework/history/possible-views.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
+import { capacityOf } from "#properties/framework/obstacles/storage-capacity.ts"
 import type { Exemption } from "#properties/framework/property.ts"
 import {
   Constraints,
-  dependsOnNamespaces,
+  dependsOnUnknownNamespace,
   isNominee,
-  namespaceSelector
+  unknownNamespace
 } from "#properties/framework/obstacles/constraints.ts"
 import {
   attemptedVersions,
@@ -38,18 +39,23 @@ export interface Search {
   /** The changes that tell possible views apart. By default all that can matter to a filter do. */
   readonly nodes?: Read<Node>
   readonly pods?: (subject: Pod) => Read<Pod>
+  /** True if the conditions read no namespace. */
+  readonly ignoresNamespaces?: boolean
   /** Of these placements exactly the `counted` ones were decided earlier, whatever the order of their commits. */
   readonly order?: { readonly placements: ReadonlyArray<Pod>; readonly counted: ReadonlyArray<Pod> }
   /** The uids of the pods that are taken as not placed. */
   readonly ignored?: ReadonlySet<string>
 }
 
-type Caches = Pick<Stored, "nodes" | "pods">
+type Caches = Pick<Stored, "nodes" | "pods"> & Partial<Pick<Stored, "namespaces">>
+
+const onlyNewest = { atLeast: Infinity }
 
 const uidOf = ({ metadata }: Pod): string => metadata.uid
 
 export const storageOf = ({ now }: History, views: PossibleViews): Storage => ({
   versions: (resource, key) => views.versions(resource, key) as never,
+  capacityOf: (storageClass) => capacityOf(now, storageClass, views),
   attachmentsOn: (node) => {
     const all = [...now.volumeattachments.all(), ...views.uncertain("volumeattachments").map(({ object }) => object)]
     return new Set(all.filter(({ spec }) => spec.nodeName === node).map(({ metadata }) => metadata.name)).size
@@ -153,7 +159,7 @@ export const newestView = (history: History, decision: Decision): View | undefin
   const viewOf = viewMaker(history, decision, {}, pod)
   if (decision.cycle !== undefined) return viewOf(decision.cycle.caches)
   let view: View | undefined
-  decision.views.allow({ nodes: {}, pods: {} }, (caches) => {
+  decision.views.allow({ namespaces: {}, nodes: {}, pods: {} }, (caches) => {
     view = viewOf(caches)
     return true
   })
@@ -171,23 +177,25 @@ export const inSomeView = (
   problemIn: (view: View) => string | undefined
 ): true | string | Exemption => {
   const { cycle, views } = decision
+  const readsNamespaces = search.ignoresNamespaces !== true && history.part(Constraints).hasNamespaceSelectors
+  const namespaces = readsNamespaces ? namespaceChanges : onlyNewest
   let result: string | Exemption | undefined
   for (const pod of subjectsOf(history, decision)) {
     const viewOf = viewMaker(history, decision, search, pod)
     const check = (caches: Caches): true | string => problemIn(viewOf(caches)) ?? true
     const pods = (): Read<Pod> => ({ ...podChanges(history, decision, pod), ...search.pods?.(pod) })
-    const own = cycle ? check(cycle.caches) : views.allow({ nodes: search.nodes ?? nodeChanges, pods: pods() }, check)
+    const nodes = search.nodes ?? nodeChanges
+    const own = cycle ? check(cycle.caches) : views.allow({ namespaces, nodes, pods: pods() }, check)
     if (own === true) return true
+    if (readsNamespaces && dependsOnUnknownNamespace(history, pod)) return unknownNamespace
     if (typeof own === "object" || result === undefined) result = own
   }
   return result ?? "but no waiting pod of higher priority may preempt"
 }
 
 /** Why a report that the pod fits nowhere cannot be checked, if it cannot. */
-export const exemptionOfFailure = (history: History, failure: Decision): Exemption | undefined => {
-  if (hadNamesake(failure)) return recreatedPod
-  return subjectsOf(history, failure).some((pod) => dependsOnNamespaces(history, pod)) ? namespaceSelector : undefined
-}
+export const exemptionOfFailure = (failure: Decision): Exemption | undefined =>
+  hadNamesake(failure) ? recreatedPod : undefined
 
 /** Returns the name of a node if each view has a feasible one, as if the `ignored` pods had not been placed. */
 export const feasibleNodeOf = (
@@ -198,5 +206,5 @@ export const feasibleNodeOf = (
 ): true | string | Exemption => {
   const nodeIn = (view: View): string | undefined => new Feasibility(view).feasibleNode?.metadata.name
   const result = inSomeView(history, failure, { hindsight, ignored }, nodeIn)
-  return (typeof result === "string" && exemptionOfFailure(history, failure)) || result
+  return (typeof result === "string" && exemptionOfFailure(failure)) || result
 }

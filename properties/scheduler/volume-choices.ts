@@ -8,10 +8,11 @@ import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-v
 import { annotationOf, claimsOf, selectedNode } from "#model/objects/volume-constants.ts"
 import { isReachable } from "#model/scheduler/claims.ts"
 import { isAllowedOn } from "#model/scheduler/fit.ts"
+import { mayHaveCapacity } from "#model/scheduler/storage-capacity.ts"
+import type { Storage } from "#model/scheduler/view.ts"
 import { allowsTopology, claimVersions } from "#model/scheduler/volume-rules.ts"
 import type { History } from "#properties/framework/history.ts"
 import { nodeChanges } from "#properties/framework/obstacles/placement-changes.ts"
-import type { PossibleViews } from "#properties/framework/history/possible-views.ts"
 import { always, type Checked, type Property } from "#properties/framework/property.ts"
 import { type Decision, waitingPods } from "#properties/scheduler/decisions.ts"
 import { storageOf } from "#properties/scheduler/views.ts"
@@ -30,8 +31,10 @@ const hasConsumerOn = (
   )
 }
 
-const allowsProvisioning = (views: PossibleViews, { spec }: Claim, node: Node): boolean =>
-  views.versions("storageclasses", spec.storageClassName ?? "").some((one) => one && allowsTopology(one, node))
+const allowsProvisioning = (storage: Storage, claim: Claim, node: Node): boolean =>
+  storage
+    .versions("storageclasses", claim.spec.storageClassName ?? "")
+    .some((one) => one && allowsTopology(one, node) && mayHaveCapacity(storage.capacityOf?.(one), claim, node))
 
 const selectsUsableNode = always({
   id: "scheduler.selected-node-usable",
@@ -48,10 +51,11 @@ const selectsUsableNode = always({
     const before = annotationOf(previous, selectedNode)
     if (before !== undefined) return `changed its selected node from ${before} to ${name}`
     const views = history.views.of(line)
-    const accepts = (node: Node): boolean => node.metadata.name === name && allowsProvisioning(views, claim, node)
+    const storage = storageOf(history, views)
+    const accepts = (node: Node): boolean => node.metadata.name === name && allowsProvisioning(storage, claim, node)
     return (
       hasConsumerOn(history, { line, views }, keyOf(claim), accepts) ||
-      `got the selected node ${name}, which its StorageClass or every pod that waits for it excludes`
+      `got the selected node ${name}, which its StorageClass, its storage capacity or every waiting pod excludes`
     )
   }
 })

@@ -16,10 +16,12 @@ import {
   annotationOf, attacherFinalizer, claimsOf, driver, isForeignClaim, noProvisioner, provisionedBy, provisionerFinalizer
 } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
+import { surelyHasCapacity } from "#model/scheduler/storage-capacity.ts"
 import { slow } from "#properties/framework/history/bounds.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { missingReference } from "#properties/framework/obstacles/references.ts"
 import { refOfKey } from "#properties/framework/object-ref.ts"
+import { capacityOf } from "#properties/framework/obstacles/storage-capacity.ts"
 import { eventually, leadsTo, needing, type Obligation, type Property } from "#properties/framework/property.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import { isHeldUpByContainer } from "#properties/framework/obstacles/pods.ts"
@@ -71,7 +73,7 @@ class Claimers {
       this.#bound.pod(pod.object, isGone)
       if (isGone) this.pods.delete(pod.object.metadata.uid)
       else if (hasClaims(pod.object)) this.pods.set(pod.object.metadata.uid, pod.object)
-    } else if (committed(line, "nodes") !== undefined) this.#bound.nodeChanged()
+    } else if (committed(line, "nodes") ?? committed(line, "namespaces")) this.#bound.nodeChanged()
   }
 
   /**
@@ -103,7 +105,11 @@ class Claimers {
       return terms === undefined || isSelectedBy(terms, node)
     }
     if (volumeName !== undefined) return reaches(persistentvolumes.named(volumeName))
-    if ((storageclasses.named(storageClassName)?.provisioner ?? noProvisioner) !== noProvisioner) return true
+    const storageClass = storageclasses.named(storageClassName)
+    // A simulated cluster runs only its own provisioner.
+    const canProvision = storageClass !== undefined && storageClass.provisioner !== noProvisioner
+      && (storageClass.provisioner === driver || !this.#history.requests.hasFaults)
+    if (canProvision && surelyHasCapacity(capacityOf(this.#now, storageClass), claim, node)) return true
     return persistentvolumes.all().some((volume) => volume.spec.claimRef === undefined
       && !hasDeletionTimestamp(volume) && meetsRequest(volume, claim) && reaches(volume))
   }
@@ -167,7 +173,8 @@ const claimersRun = leadsTo("storage.pod-with-claims-runs",
         detail: "it is Pending although its claims are usable and a node can run it",
         ...exemptionOf(history, claimers.pods.get(uid)!) }))
     }
-  }, ["pods.", "nodes.", "persistentvolumeclaims.", "persistentvolumes.", "configmaps.", "secrets."],
+  }, ["pods.", "nodes.", "persistentvolumeclaims.", "persistentvolumes.", "configmaps.", "secrets.", "namespaces.",
+    "csidrivers.", "csistoragecapacities."],
   { afterRecovery: true, within: run_ms })
 
 /**

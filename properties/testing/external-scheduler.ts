@@ -50,15 +50,29 @@ export class ExternalScheduler {
     return this.put("nodes", objectOf("Node", name, { spec, status }, { labels }))
   }
 
+  /** Creates or relabels the namespace of all pods. */
+  namespace(labels: object): this {
+    const object = objectOf(
+      "Namespace",
+      "default",
+      { spec: {}, status: { phase: "Active" } },
+      { labels, namespace: undefined }
+    )
+    return this.put("namespaces", object)
+  }
+
   removeNode(name: string): this {
     const [, by, event, entity] = this.#commits.drop(0, "nodes", objectOf("Node", name, { spec: {}, status: {} }))
     return this.event(by, { ...event, writer: "kubectl" }, entity)
   }
 
   /** Creates a pod. `app` is its label. */
-  pod(name: string, { app = "web", cpu = 1, ports, ...spec }: Readonly<Record<string, unknown>> = {}): this {
+  pod(
+    name: string,
+    { app = "web", cpu = 1, ports, status = {}, ...spec }: Readonly<Record<string, unknown>> = {}
+  ): this {
     const containers = [{ name: "c", image: "web:1", ports, resources: { requests: { cpu: String(cpu) } } }]
-    const fields = { spec: { containers, ...spec }, status: { phase: "Pending" } }
+    const fields = { spec: { containers, ...spec }, status: { phase: "Pending", ...(status as object) } }
     this.#pods.set(name, objectOf("Pod", name, fields, { labels: { app } }))
     return this.put("pods", this.#pods.get(name)!)
   }

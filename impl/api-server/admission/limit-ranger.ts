@@ -11,8 +11,9 @@ import type { LimitRange, LimitRangeItem } from "#model/objects/limit-range.ts"
 import type { Quantities } from "#model/objects/metadata.ts"
 import type { Container, Pod, PodSpec } from "#model/objects/pod.ts"
 import { addQuantities, compareQuantities, quantity } from "#model/objects/quantity.ts"
-import { totalOf } from "#model/objects/requests.ts"
+import { podLevelOf, totalOf } from "#model/objects/requests.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
+import { only } from "#model/objects/resource-quota/usage.ts"
 
 const annotation = "kubernetes.io/limit-ranger"
 const none: Quantities = {}
@@ -105,8 +106,10 @@ const violationsOf = ({ max = none, maxLimitRequestRatio = none, min = none, typ
 }
 
 const maxQuantity = (a: string, b: string): string => compareQuantities(a, b) < 0 ? b : a
-const podTotal = (spec: PodSpec, which: "limits" | "requests"): Quantities =>
-  totalOf(spec, ({ resources }) => resources?.[which] ?? none, addQuantities, maxQuantity)
+const podTotal = (spec: PodSpec, which: "limits" | "requests"): Quantities => ({
+  ...totalOf(spec, ({ resources }) => resources?.[which] ?? none, addQuantities, maxQuantity),
+  ...only(podLevelOf(spec, which), ["cpu", "memory"])
+})
 
 /** The reason for rejecting the claim, or undefined if its request is within all limits. */
 export const checkClaimLimits = (

@@ -2,6 +2,7 @@
  * node-group/scale-up: pure functions that choose which group to scale up for unschedulable pods, and by how much.
  * Source: cluster-autoscaler core/scaleup/orchestrator, estimator/binpacking_estimator.go, expander/waste.
  */
+import type { NamespaceLabels } from "#impl/controller/namespace-labels.ts"
 import type { InstanceGroup } from "#impl/ports/cloud.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -13,7 +14,8 @@ export interface Simulation {
   readonly add: (node: Node) => void
   readonly remove: (name: string) => void
 }
-export type Simulate = (nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>) => Simulation
+export type Simulate =
+  (nodes: ReadonlyArray<Node>, pods: ReadonlyArray<Pod>, namespaces?: NamespaceLabels) => Simulation
 
 /** The Node that a new machine of the group will have once it is ready. `suffix` makes its name unique. */
 export const templateOf = ({ capacity, labels, name: group, taints, zone }: InstanceGroup, suffix: string): Node => {

@@ -158,12 +158,18 @@ const score: Plugin["score"] = (info, feasible, { namespaces, nodes }) => {
 }
 
 /**
+ * Deviates: The queueing hint of pod affinity assumes that a namespaceSelector matches. Kubernetes matches it against
+ * no labels, so the pod waits for up to five minutes (`isSchedulableAfterPodChange`).
+ */
+const withAnyNamespace = (term: Term): Term => term.namespaceSelector ? { ...term, namespaceSelector: {} } : term
+
+/**
  * Deviates: A pod that is blocked only by other pods' anti-affinity is requeued when a node is added or its topology
  * changes. Kubernetes checks only the pod's own terms, so the pod waits for up to five minutes
  * (`isSchedulableAfterNodeChange`).
  */
 const queueingHint = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
-  const affinityTerms = requiredAffinity(pod)
+  const affinityTerms = requiredAffinity(pod).map(withAnyNamespace)
   const antiAffinityTerms = requiredAntiAffinity(pod)
   switch (event.kind) {
     case "nodeAdded":
@@ -194,7 +200,7 @@ const queueingHint = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
  * to match, so a pod with two terms waits for up to five minutes (`isSchedulableAfterPodChange`).
  */
 const anyTermMatches = (terms: ReadonlyArray<Term>, owner: Pod, other: Pod): boolean =>
-  terms.some((term) => termMatches(term, owner, other, undefined))
+  terms.some((term) => termMatches(withAnyNamespace(term), owner, other, undefined))
 
 export const interPodAffinity: Plugin = {
   name: "InterPodAffinity", filter, dependsOnOtherNodes: true, score, weight: limits.interPodAffinityWeight,

@@ -39,7 +39,7 @@ const leastAllocatedScore = (pod: PodInfo, node: NodeInfo): number => {
   for (const resource of scoredResources) {
     const allocatable = node.allocatable[resource] ?? 0
     if (allocatable === 0) continue
-    const rest = Math.max(0, allocatable - node.scored[resource] - pod.scored[resource])
+    const rest = Math.max(0, allocatable - node.scored[resource] - pod.scoredIncoming[resource])
     sum += Math.floor(rest * limits.nodeScore_max / allocatable)
     count++
   }

@@ -12,6 +12,7 @@ import { keyOf } from "#model/kinds.ts"
 
 const bindConflict = "node(s) didn't find available persistent volumes to bind"
 const nodeAffinityConflict = "node(s) didn't match PersistentVolume's node affinity"
+const notEnoughSpace = "node(s) did not have enough free storage"
 const unboundImmediateClaims = rejection("pod has unbound immediate PersistentVolumeClaims", true)
 
 export const volumeBinding: Plugin = {
@@ -42,7 +43,9 @@ export const volumeBinding: Plugin = {
     const offers = volumes.offers(pod)
     return (node) => {
       const reasons = bound.every((volume) => isReachable(volume, node)) ? [] : [nodeAffinityConflict]
-      if (offers(node) === undefined) reasons.push(bindConflict)
+      const offer = offers(node)
+      if (offer === undefined) reasons.push(bindConflict)
+      else if (!volumes.hasCapacityFor(offer, node)) reasons.push(notEnoughSpace)
       return reasons.length === 0 ? undefined : { reasons, isUnresolvable: true }
     }
   },

@@ -23,6 +23,7 @@ const rejectedBy = (
   plugin: typeof volumeZone, volume: object | undefined, podClaim: object = claim
 ): ReadonlyArray<string> => {
   const volumes = { claim: () => podClaim, volumeOf: () => volume, waitsForConsumer: () => true,
+    hasCapacityFor: () => true,
     offers: () => () => ({ bindings: [], claimsToProvision: [] })
   } as unknown as Volumes
   const snapshot = { ...snapshotOf(nodes, []), volumes }

@@ -91,7 +91,6 @@ export const kindsWithoutRows: Readonly<Record<string, string>> = {
   CertificateSigningRequest: "No pod waits for a certificate",
   ClusterRole: permissions,
   ClusterRoleBinding: permissions,
-  CSIStorageCapacity: "The kind applies only with a CSIDriver's storageCapacity, which has a row",
   Event: "No component reads Events",
   FlowSchema: flowControl,
   PodTemplate: "No component reads PodTemplates",

@@ -57,22 +57,6 @@ const hostPortWithoutScheduler: Gap = {
     kind !== "Pod" && containers.some(({ ports }) => ports?.some(({ hostPort }) => hostPort || hostNetwork))
 }
 
-const podLevelRequests: Gap = {
-  decides: "scheduling",
-  says: "Pod-level resources count only in quotas",
-  unspecifiedFor: ["scheduler", "kubelet", "resource-quota", "node-group"],
-  affectsOthers: true
-}
-
-const podLevelUtilization: Gap = {
-  decides: "scaling",
-  says: "An HPA ignores pod-level requests",
-  isStricter: true,
-  unspecifiedFor: ["horizontal-pod-autoscaler"],
-  affectsOthers: true,
-  changes: ["horizontalpodautoscalers"]
-}
-
 const resize: Gap = {
   decides: "scheduling",
   says: "A running pod is not resized",
@@ -97,23 +81,6 @@ const otherScheduler: Gap = {
 const schedulingGates: Gap = {
   decides: "scheduling",
   says: "No controller removes schedulingGates, so the pods stay Pending"
-}
-
-const namespaceLabels: Gap = {
-  decides: "scheduling",
-  says: "The namespaceSelector of pod affinity does not see the labels of namespaces",
-  isStricter: true,
-  unspecifiedFor: ["scheduler"],
-  affectsOthers: true
-}
-
-/** A preference cannot keep a pod from being scheduled. */
-const preferredNamespaceLabels: Gap = {
-  decides: "running",
-  says: namespaceLabels.says,
-  changes: ["pods"],
-  when: ({ namespaceSelector }: Schemas["io.k8s.api.core.v1.PodAffinityTerm"]) =>
-    Object.keys(namespaceSelector ?? {}).length > 0
 }
 
 const longHostName: Gap = {
@@ -184,7 +151,7 @@ export const podFields: Table = {
     os: except(admission, otherSystem),
     readinessGates: except(modelled("kubelet"), readinessGates),
     resourceClaims: notModelled(devices),
-    resources: notModelled(podLevelRequests, podLevelUtilization),
+    resources: modelled("scheduler"),
     runtimeClassName: admission,
     schedulerName: except(scheduler, otherScheduler),
     schedulingGates: except(scheduler, schedulingGates),
@@ -200,14 +167,11 @@ export const podFields: Table = {
   NodeAffinity: terms,
   PodAffinity: terms,
   PodAntiAffinity: terms,
-  WeightedPodAffinityTerm: {
-    weight: scheduler,
-    podAffinityTerm: { ...except(scheduler, preferredNamespaceLabels), coversSubtree: true }
-  },
-  PodAffinityTerm: {
-    ...each("labelSelector matchLabelKeys mismatchLabelKeys namespaces topologyKey", scheduler),
-    namespaceSelector: except(scheduler, namespaceLabels)
-  },
+  WeightedPodAffinityTerm: each("podAffinityTerm weight", scheduler),
+  PodAffinityTerm: each(
+    "labelSelector matchLabelKeys mismatchLabelKeys namespaceSelector namespaces topologyKey",
+    scheduler
+  ),
   TopologySpreadConstraint: each(
     "labelSelector matchLabelKeys maxSkew minDomains nodeAffinityPolicy nodeTaintsPolicy topologyKey whenUnsatisfiable",
     scheduler

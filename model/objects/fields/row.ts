@@ -39,8 +39,6 @@ export interface Row {
   readonly note?: string
   /** A modelled field has gaps if some of its values or effects are not modelled. */
   readonly gaps: ReadonlyArray<Gap>
-  /** True if the row covers the fields below it, although their type has rows for its other uses. */
-  readonly coversSubtree?: boolean
 }
 
 /** By the name of a field. */

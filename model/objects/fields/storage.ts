@@ -103,11 +103,9 @@ const withoutAttachment: Gap = {
   when: (isRequired: boolean) => !isRequired
 }
 
-const storageCapacity: Gap = {
+const unpublishedCapacity: Gap = {
   decides: "scheduling",
-  says: "The scheduler ignores CSIStorageCapacity",
-  unspecifiedFor: ["scheduler"],
-  affectsOthers: true,
+  says: "No driver publishes its capacity, so in manifests a class without a CSIStorageCapacity is unlimited",
   when: (isTracked: boolean) => isTracked
 }
 
@@ -168,6 +166,7 @@ export const storageFields: Table = {
     ),
     attachRequired: notModelled(withoutAttachment),
     preventPodSchedulingIfMissing: gateIsOff,
-    storageCapacity: notModelled(storageCapacity)
-  }
+    storageCapacity: except(modelled("scheduler"), unpublishedCapacity)
+  },
+  CSIStorageCapacity: each("capacity maximumVolumeSize nodeTopology storageClassName", modelled("scheduler"))
 }

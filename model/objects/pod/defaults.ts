@@ -7,9 +7,11 @@
  * share their parts.
  */
 import { terminationGracePeriod_s } from "#model/limits.ts"
+import type { Quantities } from "#model/objects/metadata.ts"
 import type { Container, GivenContainer, GivenPodSpec, Pod, PodSpec, PodStatus } from "#model/objects/pod.ts"
 import { containerTotals, isPodLevelResource } from "#model/objects/pod/resources.ts"
-import { mayOvercommit } from "#model/objects/resource-names.ts"
+import { quantity } from "#model/objects/quantity.ts"
+import { isHugePages, mayOvercommit } from "#model/objects/resource-names.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 
@@ -149,6 +151,16 @@ const withHostPorts = (one: Container): Container => withParts(one, {
   ports: eachOf(one.ports, (port) => (port.hostPort ?? 0) === 0 ? { ...port, hostPort: port.containerPort } : port)
 })
 
+/** A pod with resources of its own gets its containers' limits of huge pages. Source: defaultHugePagePodLimits. */
+const withPodHugePages = <S extends PodSpec>(spec: S): S => {
+  const { resources } = spec
+  if (resources?.limits === undefined && resources?.requests === undefined) return spec
+  const defaults = Object.entries(containerTotals(spec, "limits"))
+    .filter(([name]) => isHugePages(name) && resources.requests?.[name] === undefined)
+  if (defaults.length === 0) return spec
+  return { ...spec, resources: { ...resources, limits: { ...Object.fromEntries(defaults), ...resources.limits } } }
+}
+
 /** A pod with limits of its own requests what its containers do, or else its limits. Source: defaultPodRequests. */
 const withPodRequests = <S extends PodSpec>(spec: S): S => {
   const { resources } = spec
@@ -166,10 +178,10 @@ export const defaultPod = (given: Pod): Pod => {
   const spec = defaultPodSpec(given.spec)
   const complete = (one: Container): Container =>
     spec.hostNetwork === true ? withHostPorts(withDefaultRequests(one)) : withDefaultRequests(one)
-  const result = withPodRequests(withFields(withParts(spec, {
+  const result = withPodRequests(withPodHugePages(withFields(withParts(spec, {
     containers: eachOf(spec.containers, complete), initContainers: eachOf(spec.initContainers, complete),
     terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds < 0 ? 1 : spec.terminationGracePeriodSeconds
-  }), { enableServiceLinks: true }) as Pod["spec"])
+  }), { enableServiceLinks: true }) as Pod["spec"]))
   filledPods.set(given.spec, result)
   filledPods.set(result, result)
   return { ...given, spec: result }
@@ -177,13 +189,20 @@ export const defaultPod = (given: Pod): Pod => {
 
 const computed = ["cpu", "memory"] as const
 
-/** Source: ComputePodQOS in apis/core/v1/helper/qos/qos.go, v1.36. */
-export const qosClassOf = ({ containers, initContainers = [] }: PodSpec): PodStatus["qosClass"] => {
-  const all = [...containers, ...initContainers]
-  const specifies = ({ resources: { limits, requests } }: Container, one: string): boolean =>
-    requests?.[one] !== undefined || limits?.[one] !== undefined
-  if (!all.some((one) => computed.some((resource) => specifies(one, resource)))) return "BestEffort"
-  const isGuaranteed = all.every(({ resources: { limits = {}, requests = {} } }) =>
-    computed.every((one) => limits[one] !== undefined && (requests[one] ?? limits[one]) === limits[one]))
-  return isGuaranteed ? "Guaranteed" : "Burstable"
+const amountIn = (quantities: Quantities | undefined, resource: string): number =>
+  quantities?.[resource] === undefined ? 0 : quantity(quantities[resource])
+
+/**
+ * If the pod has `spec.resources`, even an empty one, its containers do not matter. A quantity of 0 counts as absent.
+ * Source: ComputePodQOS in apis/core/v1/helper/qos/qos.go, v1.36.
+ */
+export const qosClassOf = ({ containers, initContainers = [], resources }: PodSpec): PodStatus["qosClass"] => {
+  const all = resources === undefined ? [...containers, ...initContainers].map((one) => one.resources)
+    : [resources as Container["resources"]]
+  const amounts = all.flatMap(({ limits, requests }) => computed.map((name) => {
+    const limit = amountIn(limits, name)
+    return { limit, request: requests?.[name] === undefined ? limit : amountIn(requests, name) }
+  }))
+  if (amounts.every(({ limit, request }) => limit === 0 && request === 0)) return "BestEffort"
+  return amounts.every(({ limit, request }) => limit > 0 && request === limit) ? "Guaranteed" : "Burstable"
 }

@@ -1,8 +1,8 @@
 /**
- * The defaults and validation of CSIDrivers and VolumeAttributesClasses.
+ * The defaults and validation of CSIDrivers, CSIStorageCapacities and VolumeAttributesClasses.
  * Source: kubernetes apis/storage/v1/defaults.go, apis/storage/validation, v1.36.
  */
-import { type Causes, oneOf } from "#model/objects/causes.ts"
+import { type Causes, each, oneOf } from "#model/objects/causes.ts"
 import { equal } from "#model/objects/equality.ts"
 import {
   duplicateIf,
@@ -15,12 +15,15 @@ import {
   requiredText,
   unchanged
 } from "#model/objects/field-rules.ts"
+import { validateLabelSelector } from "#model/objects/label-selector.ts"
 import type { Schemas } from "#model/objects/metadata.ts"
-import { qualifiedName } from "#model/objects/names.ts"
+import { dnsSubdomain, qualifiedName } from "#model/objects/names.ts"
 import { validateTokenLifetime } from "#model/objects/pod/volumes.ts"
+import { quantity } from "#model/objects/quantity.ts"
 import { validateParameters } from "#model/objects/storage-class.ts"
 
-type Driver = Schemas["io.k8s.api.storage.v1.CSIDriver"]
+export type Driver = Schemas["io.k8s.api.storage.v1.CSIDriver"]
+export type StorageCapacity = Schemas["io.k8s.api.storage.v1.CSIStorageCapacity"]
 type AttributesClass = Schemas["io.k8s.api.storage.v1.VolumeAttributesClass"]
 
 export const defaultCsiDriver = (driver: Driver): Driver => ({
@@ -63,6 +66,17 @@ export const validateCsiDriver = ({ spec }: Driver, existing?: Driver): Causes =
     ),
     ...unchanged("spec.attachedRequired", spec.attachRequired, before.attachRequired),
     ...unchanged("spec.volumeLifecycleModes", spec.volumeLifecycleModes, before.volumeLifecycleModes)
+  ]
+}
+
+export const validateStorageCapacity = (given: StorageCapacity, existing: StorageCapacity = given): Causes => {
+  const { capacity = 0, nodeTopology, storageClassName = "" } = given
+  return [
+    ...validateLabelSelector(nodeTopology, "nodeTopology"),
+    ...each("storageClassName", storageClassName, dnsSubdomain(storageClassName)),
+    ...invalidIf(quantity(String(capacity)) < 0, "capacity", capacity, "must be greater than or equal to 0"),
+    ...unchanged("nodeTopology", nodeTopology, existing.nodeTopology),
+    ...unchanged("storageClassName", given.storageClassName, existing.storageClassName)
   ]
 }
 

@@ -13,6 +13,7 @@ import * as groups from "#model/limits/controllers/node-group.ts"
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
+import { namespacesIn } from "#model/scheduler/namespaces.ts"
 import { Account, type Group } from "#properties/cloud-provider/account.ts"
 import { elected_ms, noticed_ms, relist_ms } from "#properties/framework/history/bounds.ts"
 import { committed, type History } from "#properties/framework/history.ts"
@@ -57,7 +58,7 @@ export class Places {
     if (!this.hasCloud) return
     const pod = committed(line, "pods")
     if (pod !== undefined) this.#bound.pod(pod.object, pod.type === "object.deleted")
-    else if (committed(line, "nodes") !== undefined) this.#bound.nodeChanged()
+    else if (committed(line, "nodes") ?? committed(line, "namespaces")) this.#bound.nodeChanged()
   }
 
   isOnNode(pod: Pod): boolean {
@@ -95,7 +96,8 @@ export class Places {
       const on = isOver(other) ? undefined : this.#now.nodes.named(nodeOf(other))
       return on === undefined ? [] : [{ pod: other, node: on }]
     })
-    return !isBlockedByPods(pod, { nodes: [...nodes, node], placed })(node)
+    const namespaces = namespacesIn(this.#now.namespaces)
+    return !isBlockedByPods(pod, { namespaces, nodes: [...nodes, node], placed })(node)
   }
 }
 
@@ -159,6 +161,6 @@ const getsMachine = (history: History) => {
 
 export const pendingPodGetsMachine = leadsTo("node-group.pending-pod-gets-machine",
   "every pod that would fit on a machine that a node group can still add is eventually scheduled", [68], getsMachine,
-  ["instance.", "instanceGroup.", "pods.", "nodes."], { inCore: true, afterRecovery: true,
+  ["instance.", "instanceGroup.", "pods.", "nodes.", "namespaces."], { inCore: true, afterRecovery: true,
   within: `${scheduled_ms} ms, and ${groups.provision_ms_max} ms more while a machine has
       not registered` })

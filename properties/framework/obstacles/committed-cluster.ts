@@ -20,7 +20,8 @@ import type { Stored } from "#properties/framework/history/store.ts"
 import { ValueHistory } from "#properties/framework/history/value-history.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
 import { Constraints } from "#properties/framework/obstacles/constraints.ts"
-import { nodeChanges, placedChanges } from "#properties/framework/obstacles/placement-changes.ts"
+import { namespaceChanges, nodeChanges, placedChanges } from "#properties/framework/obstacles/placement-changes.ts"
+import { capacityOf } from "#properties/framework/obstacles/storage-capacity.ts"
 import type { Change } from "#properties/framework/specification/component.ts"
 
 export interface LoggedChange {
@@ -32,19 +33,28 @@ export interface LoggedChange {
 /** Longer than any wait that a logged change can explain. */
 const logged_ms = 3_600_000
 
-const statesOf = <R extends "nodes" | "pods">(
+const filtered: ReadonlySet<string> = new Set(["namespaces", "nodes", "pods"])
+
+const statesOf = <R extends "namespaces" | "nodes" | "pods">(
   change: Committed<R>
 ): { readonly before: Committed<R>["object"] | undefined; readonly after: Committed<R>["object"] | undefined } => {
   if (change.type === "object.deleted") return { before: change.object, after: undefined }
   return { before: change.type === "object.updated" ? change.previous : undefined, after: change.object }
 }
 
-/** Undefined unless the commit changes what the filters read of a node or of a pod on one. */
+/** Undefined unless the commit changes what the filters read of a node, of a pod on one, or of a namespace. */
 const clusterChangeAt = (line: Line): ClusterChange | undefined => {
   const node = committed(line, "nodes")
   if (node !== undefined) {
     const { after, before } = statesOf(node)
     return before && after && !nodeChanges.differs!(before, after) ? undefined : { kind: "Node", before, after }
+  }
+  const namespace = committed(line, "namespaces")
+  if (namespace !== undefined) {
+    const { after, before } = statesOf(namespace)
+    return before && after && !namespaceChanges.differs!(before, after)
+      ? undefined
+      : { kind: "Namespace", before, after }
   }
   const pod = committed(line, "pods")
   if (pod === undefined) return undefined
@@ -57,7 +67,10 @@ const clusterChangeAt = (line: Line): ClusterChange | undefined => {
 
 export class CommittedCluster implements Part {
   readonly hears = ["object.seen", "object.created", "object.updated", "object.deleted"] as const
-  /** Oldest first. It omits the pods that arrive on a node, and may extend past the current event. */
+  /**
+   * Oldest first. It may extend past the current event. It omits the pods that arrive on a node, unless a pod has had a
+   * namespaceSelector.
+   */
   readonly log: Array<LoggedChange> = []
   readonly #moment: Moment
   readonly #history: History
@@ -66,7 +79,7 @@ export class CommittedCluster implements Part {
   readonly #waitingCount = new ValueHistory(0)
   readonly #freed = new WeakMap<ReadonlyArray<Change>, ReadonlySet<string> | undefined>()
   #lowestPriority = Infinity
-  /** The last commit of a node or a pod, and whether it concerns every waiting pod. */
+  /** The last commit that a filter can read, and whether it concerns every waiting pod. */
   #last = { seq: -1, concernsAll: false }
   #seqBeforeLast = -1
   #cached: { readonly seq: number; readonly cluster: Cluster } | undefined
@@ -79,7 +92,7 @@ export class CommittedCluster implements Part {
 
   onEvent(line: Line): void {
     const { at_ms, entity, event, seq } = line
-    if (!isChange(event) || (event.resource !== "pods" && event.resource !== "nodes")) return
+    if (!isChange(event) || !filtered.has(event.resource)) return
     const pod = committed(line, "pods")
     if (pod !== undefined) {
       this.#lowestPriority = Math.min(this.#lowestPriority, priorityOf(pod.object))
@@ -89,8 +102,10 @@ export class CommittedCluster implements Part {
     }
     const change = clusterChangeAt(line)
     this.#seqBeforeLast = this.#last.seq
-    this.#last = { seq, concernsAll: change !== undefined || this.#mayChangeHeldPlaces(line) }
-    if (change === undefined || (change.kind === "Pod" && change.before === undefined)) return
+    const { hasNamespaceSelectors } = this.#constraints
+    const matters = change !== undefined && (change.kind !== "Namespace" || hasNamespaceSelectors)
+    this.#last = { seq, concernsAll: matters || this.#mayChangeHeldPlaces(line) }
+    if (change === undefined || (change.kind === "Pod" && change.before === undefined && !hasNamespaceSelectors)) return
     this.log.push({ at_ms, revision: event.revision, change })
     if (at_ms - this.log[0]!.at_ms > 2 * logged_ms) {
       this.log.splice(0, this.log.findLastIndex((logged) => at_ms - logged.at_ms > logged_ms) + 1)
@@ -135,7 +150,8 @@ export class CommittedCluster implements Part {
     const cluster = this.clusterOf(store)
     const storage: Storage = {
       versions: (resource, key) => [store[resource].named(key) as never],
-      attachmentsOn: () => 0
+      attachmentsOn: () => 0,
+      capacityOf: (storageClass) => capacityOf(store, storageClass)
     }
     const dependsOnOtherNodes = (): boolean => hasInterPodConstraints(pod) || cluster.avoiding.length > 0
     const changedNodes = changes === undefined || dependsOnOtherNodes() ? undefined : this.#freedBy(changes)
@@ -165,6 +181,7 @@ export class CommittedCluster implements Part {
   #freedAt(line: Line): ReadonlyArray<string> | undefined {
     if (this.#mayChangeHeldPlaces(line)) return undefined
     const change = clusterChangeAt(line)
+    if (change?.kind === "Namespace") return undefined
     if (change?.kind === "Node") return change.after && [change.after.metadata.name]
     if (change?.before === undefined) return []
     return hasAntiAffinity(change.before) ? undefined : [nodeOf(change.before)]

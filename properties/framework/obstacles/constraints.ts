@@ -4,7 +4,7 @@ import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { priorityOf } from "#model/scheduler/fit.ts"
-import { requiredTerms } from "#model/scheduler/inter-pod-constraints.ts"
+import { selectsNamespaces } from "#model/scheduler/namespaces.ts"
 import { hasAntiAffinity, isWaiting, nominationOf } from "#model/scheduler/view.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
@@ -35,6 +35,8 @@ export class Constraints {
   readonly antiAffine = new Set<string>()
   /** By node: the uids of all pods that were ever nominated to it, or will be. */
   readonly nominees = new Map<string, Set<string>>()
+  /** True from the first pod on whose terms read the labels of namespaces. */
+  hasNamespaceSelectors = false
   readonly #moment: Moment
   /** By uid: the priority of each pod that is nominated now. */
   readonly #nominated = new Map<string, number>()
@@ -58,6 +60,7 @@ export class Constraints {
   }
 
   #notePod({ entity, seq }: Line, pod: Pod, exists: boolean): void {
+    this.hasNamespaceSelectors ||= selectsNamespaces(pod)
     if (hasAntiAffinity(pod)) this.antiAffine.add(entity)
     if (exists && isNominee(pod)) {
       this.nominees.set(nominationOf(pod), (this.nominees.get(nominationOf(pod)) ?? new Set<string>()).add(entity))
@@ -85,18 +88,15 @@ export class Constraints {
   }
 }
 
-/** Deviates: The scheduler's rules do not evaluate a namespaceSelector that has requirements. */
-export const namespaceSelector: Exemption = { name: "namespace-selector" }
+export const unknownNamespace: Exemption = {
+  name: "namespace-selector",
+  reason: "A namespaceSelector may decide on the pod, and the input lacks the Namespace of a pod."
+}
 
-export const selectsNamespaces = ({ spec: { affinity } }: Pod): boolean =>
-  [...requiredTerms(affinity?.podAffinity), ...requiredTerms(affinity?.podAntiAffinity)].some(
-    (term) => Object.keys(term.namespaceSelector ?? {}).length > 0
-  )
-
-/** True if a namespaceSelector may have decided on the pod. */
-export const dependsOnNamespaces = (history: History, pod: Pod): boolean =>
-  selectsNamespaces(pod) ||
-  [...history.part(Constraints).antiAffine].some((uid) => {
-    const other = history.now.pods.known(uid)
-    return other !== undefined && selectsNamespaces(other)
-  })
+export const dependsOnUnknownNamespace = (history: History, pod: Pod): boolean => {
+  const constraints = history.part(Constraints)
+  if (!constraints.hasNamespaceSelectors) return false
+  const { namespaces, pods } = history.now
+  if (![pod, ...constraints.antiAffineIn(pods)].some(selectsNamespaces)) return false
+  return pods.all().some(({ metadata }) => [...namespaces.history(metadata.namespace)].length === 0)
+}

@@ -1,5 +1,6 @@
-/** The changes of Nodes and of placed pods that can alter where a pod fits. */
+/** The changes of Nodes, Namespaces and placed pods that can alter where a pod fits. */
 import { equal } from "#model/objects/equality.ts"
+import type { Namespace } from "#model/objects/namespace.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isPlaced } from "#model/scheduler/view.ts"
@@ -11,6 +12,10 @@ export const nodeChanges: Read<Node> = {
     !equal(before.spec, after.spec) ||
     !equal(before.metadata.labels, after.metadata.labels) ||
     !equal(before.status.allocatable, after.status.allocatable)
+}
+
+export const namespaceChanges: Read<Namespace> = {
+  differs: (before, after) => !equal(before.metadata.labels, after.metadata.labels)
 }
 
 export const placedChanges: Read<Pod> = {

@@ -12,7 +12,11 @@ afterAll(() => vi.unstubAllEnvs())
 
 const check = async (accepted) => {
   const file = join(newDirectory(), "large.scenario.yaml")
-  const manifests = [workload("small"), workload("web", { pod: { resources: { requests: { cpu: "500" } } } })]
+  // Two pods cannot share this disk on one node.
+  const pod = {
+    volumes: [{ name: "disk", iscsi: { targetPortal: "10.0.0.1", iqn: "iqn.2001-04.com.example:a", lun: 0 } }]
+  }
+  const manifests = [workload("small"), workload("web", { spec: { replicas: 2 }, pod })]
   writeFileSync(file, stringify({ cluster: { nodes: 1 }, manifests, accepted, steps: [{ advance: "1m" }] }))
   const flags = ["--without=scheduler", "--jobs=1", "--json", "--out", newDirectory()]
   const { stderr, stdout } = await inProcess("check", ...flags, "-f", file)
@@ -21,7 +25,7 @@ const check = async (accepted) => {
 }
 
 it("names the field instead of blaming the scheduler, and holds if the scenario accepts it", async () => {
-  const message = expect.stringContaining("Deployment default/web: spec.template.spec.resources is not modelled")
+  const message = expect.stringContaining("Deployment default/web: spec.template.spec.volumes[0].iscsi is not modelled")
   expect(await check([])).toMatchObject({ exitCode: 5, findings: [], undecided: [{ message }] })
   const accepted = [{ property: "field.not-modelled", object: "Deployment default/web" }]
   expect(await check(accepted)).toMatchObject({ exitCode: 0, undecided: [] })

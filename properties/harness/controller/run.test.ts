@@ -31,11 +31,14 @@ it("announces a violation once", async () => {
 })
 
 it("is inconclusive about a pod with a field that is not modelled", async () => {
-  const spec = { containers: [{ name: "main", image: "web:1" }], resources: { requests: { cpu: "500" } } }
+  const spec = {
+    containers: [{ name: "main", image: "web:1" }],
+    volumes: [{ name: "disk", gcePersistentDisk: { pdName: "disk" } }]
+  }
   const pod = { apiVersion: "v1", kind: "Pod", metadata: { name: "web" }, spec }
   const file = join(newDirectory(), "input.yaml")
   writeFileSync(file, `${readFileSync(fixture("widget.yaml"), "utf8")}\n---\n${JSON.stringify(pod)}`)
   const { announced, report } = await check(file)
   expect([report.exitCode, report.findings, announced]).toEqual([5, [], []])
-  expect(report.undecided).toMatchObject([{ source: { file }, message: expect.stringContaining("spec.resources") }])
+  expect(report.undecided).toMatchObject([{ source: { file }, message: expect.stringContaining("gcePersistentDisk") }])
 })

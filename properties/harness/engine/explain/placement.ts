@@ -28,7 +28,7 @@ export const rejectedNodes = (pod: Pod, past: Past): Details => {
   const view = history.part(CommittedCluster).viewOf(history.now, pod)
   const { cluster } = view
   if (cluster.nodes.length === 0) return [{ says: "The trace has no Node at this moment." }]
-  const filter = rejectionByPlugins(pod, { nodes: cluster.nodes, placed: cluster.placed })
+  const filter = rejectionByPlugins(pod, cluster)
   const rejectionOf = (node: Node): string => {
     const rejection = filter({ node, allocatable: allocatableOf(node) }, cluster.usedOn(node.metadata.name))
     return rejection === undefined ? "" : `${rejection.plugin}: ${rejection.reasons.join(", ")}`

@@ -44,12 +44,15 @@ const peakPods = (object: ManifestObject, replicas: number): number => {
 }
 
 /** An upper bound: init containers count as if they kept running. A limit stands for an absent request. */
-const requestsOf = ({ containers, initContainers }: PodSpec): Demand["requests"] => {
+const requestsOf = ({ containers, initContainers, resources: ofPod }: PodSpec): Demand["requests"] => {
   const sum = new Map([["pods", 1]])
   for (const { resources } of [...containers, ...initContainers ?? []]) {
     for (const [name, text] of Object.entries({ ...resources?.limits, ...resources?.requests })) {
       sum.set(name, (sum.get(name) ?? 0) + amount(name, String(text)))
     }
+  }
+  for (const [name, text] of Object.entries({ ...ofPod?.limits, ...ofPod?.requests })) {
+    if (ofPod?.requests?.[name] !== undefined || !sum.has(name)) sum.set(name, amount(name, String(text)))
   }
   return Object.fromEntries(sum)
 }

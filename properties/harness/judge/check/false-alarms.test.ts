@@ -272,8 +272,9 @@ describe("a pod that stays pending", () => {
   it("is reported if only another pod has a claim", async () => {
     expect((await judge([device, pending("plain")])).verdict).toBe("broken")
   })
-  it("is inconclusive if another pod's pod-level resources may fill the node", async () => {
-    const large = pending("large", { nodeName: "n", resources: { requests: { cpu: "4" } } })
-    expect((await judge([large, pending("plain")])).verdict).toBe("not judged")
+  it("is inconclusive if another pod's resize may fill the node", async () => {
+    const status = { phase: "Pending", conditions: [{ type: "PodResizeInProgress", status: "True" }] }
+    const resized = { ...pending("resized", { nodeName: "n" }), status }
+    expect((await judge([resized, pending("plain")])).verdict).toBe("not judged")
   })
 })

@@ -31,7 +31,9 @@ const loadedPods = (autoscaler: ScriptObject | undefined): number => {
 /** A demand of `share` times what the autoscaler's maximum number of pods requests. */
 export const loadOf = (workload: ScriptObject, all: ReadonlyArray<ScriptObject>, share: number): StepOf<"load"> => {
   const pods = loadedPods(autoscalerOf(workload, all))
-  const cpu_m = (templateOf(workload)?.template.spec?.containers ?? []).reduce((sum, { resources }) =>
+  const spec = templateOf(workload)?.template.spec
+  const ofPod = spec?.resources?.requests?.["cpu"] ?? spec?.resources?.limits?.["cpu"]
+  const cpu_m = (ofPod === undefined ? spec?.containers ?? [] : [spec!]).reduce((sum, { resources }) =>
     sum + amount("cpu", String(resources?.requests?.["cpu"] ?? resources?.limits?.["cpu"] ?? "100m")), 0)
   return { type: "load", target: targetOf(workload), cpu_m: Math.ceil(cpu_m * pods * share) }
 }

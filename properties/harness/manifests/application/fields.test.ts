@@ -19,6 +19,15 @@ const devices = { resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "on
 const namespaceSelector = { matchLabels: { "kubernetes.io/metadata.name": "default" } }
 const term = { topologyKey: "kubernetes.io/os", labelSelector: { matchLabels: labels }, namespaceSelector }
 const affinity = { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } }
+const claim = (spec) =>
+  object("PersistentVolumeClaim", {
+    accessModes: ["ReadWriteOnce"],
+    resources: { requests: { storage: "1Gi" } },
+    ...spec
+  })
+const claimUser = web({ volumes: [{ name: "data", persistentVolumeClaim: { claimName: "web" } }] })
+const withAttributes = [claim({ volumeAttributesClassName: "gold" }), claimUser]
+const unsafeSysctl = { securityContext: { sysctls: [{ name: "net.core.somaxconn", value: "1024" }] } }
 
 const written = (...documents) => {
   const file = join(newDirectory(), "input.yaml")
@@ -63,26 +72,33 @@ describe("check -f", () => {
   })
 
   it("reports no violation that the field may have caused", async () => {
-    expectInconclusive(
-      await check([web({ affinity }), service()], "--expect", "available:rollout"),
-      "namespaceSelector"
-    )
+    const report = await check([...withAttributes, service()], "--expect", "available:rollout")
+    expectInconclusive(report, "volumeAttributesClassName")
+  })
+
+  it("decides on a namespaceSelector and on pod-level requests", async () => {
+    expect((await run([web({ affinity, resources: { requests: { cpu: "1" } } })])).verdict).toBe("held")
+    expect((await run([web({ affinity }, { namespace: "shop" })])).verdict).toBe("liveness")
+    const cluster = { nodes: [{ count: 1, cpu: 4 }] }
+    expect((await run([web({ resources: { requests: { cpu: "5" } } })], { cluster })).verdict).toBe("liveness")
   })
 })
 
 it("model-check -f is inconclusive too", async () => {
-  const file = written(web({ resources: { requests: { cpu: "500" } } }))
+  const file = written(web(unsafeSysctl))
   const report = await reportOf("model-check", "-f", file)
-  expectInconclusive(report, "spec.template.spec.resources")
-  expect(report.undecided[0].message).toContain("Pod-level resources count only in quotas")
+  expectInconclusive(report, "spec.template.spec.securityContext.sysctls")
+  expect(report.undecided[0].message).toContain("A kubelet admits a pod with an unsafe sysctl")
+  const { undecided } = await reportOf("model-check", "-f", written(web({ affinity })))
+  expect(JSON.stringify(undecided)).toContain("namespaceSelector")
 })
 
 it.each([["check", ...quick], ["model-check"]])(
   "%s --from names a field that only the old version has",
   async (...args) => {
-    const old = written(web({ affinity }))
+    const old = written(...withAttributes)
     const report = await reportOf(...args, "-f", written(web()), "--from", old)
-    expectInconclusive(report, "namespaceSelector")
+    expectInconclusive(report, "volumeAttributesClassName")
     expect(report.undecided[0].source.file).toBe(old)
   }
 )

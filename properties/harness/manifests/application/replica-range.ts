@@ -85,6 +85,11 @@ const usage = (object: ScriptObject, key: string): number => {
   const containers = templateOf(object)?.template.spec?.containers ?? []
   if (key === "pods" || key === "count/pods") return sum([Math.min(1, containers.length)])
   const name = key.replace(/^(requests|limits)\./, "")
+  const ofPod = fieldOf(
+    templateOf(object)?.template,
+    `spec.resources.${key.startsWith("limits.") ? "limits" : "requests"}.${name}`
+  )
+  if (ofPod !== undefined) return sum([ofPod])
   return sum(
     containers.map(
       ({ resources }) =>

@@ -13,7 +13,8 @@ import type { Pod, PodSpec } from "#model/objects/pod.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { isActive, isOver } from "#model/pod/phase.ts"
 import { matchesSelector } from "#model/scheduler/fit.ts"
-import { collide, requiredTerms, termSelects, usesHostPorts } from "#model/scheduler/inter-pod-constraints.ts"
+import { collide, termSelects, usesHostPorts } from "#model/scheduler/inter-pod-constraints.ts"
+import { allTermsOf, anyNamespace } from "#model/scheduler/namespaces.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import { type Installation, ofKind } from "#properties/harness/manifests/search/installation.ts"
 import { autoscaledSize, autoscalerFor } from "#properties/harness/manifests/search/sizes.ts"
@@ -73,14 +74,8 @@ export const hasPlacementConstraints = ({ spec }: Pick<Pod, "spec">): boolean =>
   usesHostPorts({ spec } as Pod)
 
 /** True if a required or preferred term of the pod's affinity or anti-affinity selects the other pod. */
-const hasTermFor = (pod: Pod, other: Pod): boolean => {
-  const { podAffinity, podAntiAffinity } = pod.spec.affinity ?? {}
-  const terms = [podAffinity, podAntiAffinity].flatMap((side) => [
-    ...requiredTerms(side),
-    ...(side?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map(({ podAffinityTerm }) => podAffinityTerm)
-  ])
-  return terms.some((term) => termSelects(term, pod, other))
-}
+const hasTermFor = (pod: Pod, other: Pod): boolean =>
+  allTermsOf(pod).some((term) => termSelects(term, pod, other, anyNamespace))
 
 /** True if the other pod can keep this one from a node, or draw it to one, by a filter or by a score. */
 const dependsOn = (pod: Pod, other: Pod): boolean => {

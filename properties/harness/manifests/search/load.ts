@@ -6,7 +6,7 @@ import { type Mover, moverOf, type Steps } from "#model/composition/mover.ts"
 import { controllerOf } from "#model/controller.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { scoredRequestsOf } from "#model/objects/requests.ts"
+import { placedRequestsOf } from "#model/objects/requests.ts"
 import { ideal } from "#model/scheduler/cycle.ts"
 import { allocatableOf } from "#model/scheduler/fit.ts"
 import { spreadSetOf } from "#model/scheduler/preferred-placement.ts"
@@ -18,7 +18,7 @@ import type { Installation } from "#properties/harness/manifests/search/installa
 /** The mean of the percentages of the node's CPU and memory that the pods request. */
 const loadOf = (pods: ReadonlyArray<Pod>, node: Node): number => {
   const shareOf = (resource: "cpu" | "memory"): number =>
-    sumOf(pods, ({ spec }) => scoredRequestsOf(spec)[resource]) / (allocatableOf(node)[resource] || Infinity)
+    sumOf(pods, ({ spec }) => placedRequestsOf(spec)[resource]) / (allocatableOf(node)[resource] || Infinity)
   return 50 * (shareOf("cpu") + shareOf("memory"))
 }
 

@@ -2,7 +2,9 @@
 import type { View as ReplicasView } from "#model/controllers/replica-set/rules.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { nodeOf } from "#model/scheduler/fit.ts"
+import { type Labelled, nodeOf } from "#model/scheduler/fit.ts"
+import { selectsNamespaces } from "#model/scheduler/namespaces.ts"
+import type { Capacity } from "#model/scheduler/storage-capacity.ts"
 import { Cluster, type Storage, type View as SchedulerView } from "#model/scheduler/view.ts"
 
 export interface PlainForm<View = never, Plain = never> {
@@ -25,10 +27,16 @@ interface PlainStorage {
   /** By "RESOURCE/KEY". */
   readonly versions: Record<string, ReadonlyArray<unknown>>
   readonly attachmentsOn: Record<string, number>
+  /** By the name of a StorageClass. */
+  capacityOf?: Readonly<Record<string, Capacity>>
 }
 
 interface PlainCycle extends Omit<SchedulerView, "budgets" | "cluster" | "nominatedTo" | "storage"> {
-  readonly cluster: { readonly nodes: ReadonlyArray<Node>; readonly pods: ReadonlyArray<Pod> }
+  readonly cluster: {
+    readonly nodes: ReadonlyArray<Node>
+    readonly pods: ReadonlyArray<Pod>
+    readonly namespaces?: Readonly<Record<string, Labelled["metadata"]>>
+  }
   readonly nominatedTo: Readonly<Record<string, ReadonlyArray<Pod>>>
   readonly storage: PlainStorage
   readonly budgets: ReturnType<SchedulerView["budgets"]>
@@ -36,8 +44,20 @@ interface PlainCycle extends Omit<SchedulerView, "budgets" | "cluster" | "nomina
 
 const recording = (storage: Storage, read: PlainStorage): Storage => ({
   versions: (resource, key) => (read.versions[`${resource}/${key}`] = storage.versions(resource, key)),
-  attachmentsOn: (node) => (read.attachmentsOn[node] = storage.attachmentsOn(node))
+  attachmentsOn: (node) => (read.attachmentsOn[node] = storage.attachmentsOn(node)),
+  capacityOf: (storageClass) => {
+    const capacity = storage.capacityOf?.(storageClass)
+    if (capacity !== undefined) read.capacityOf = { ...read.capacityOf, [storageClass.metadata.name]: capacity }
+    return capacity
+  }
 })
+
+const namespacesOf = (cluster: Cluster, pods: ReadonlyArray<Pod>): Pick<PlainCycle["cluster"], "namespaces"> => {
+  if (!pods.some(selectsNamespaces)) return {}
+  const names = pods.map(({ metadata }) => metadata.namespace)
+  const entries = names.map((name) => [name, { labels: cluster.namespace(name)?.metadata.labels ?? {} }] as const)
+  return { namespaces: Object.fromEntries(entries) }
+}
 
 const cycle: PlainForm<SchedulerView, PlainCycle> = {
   toPlain: (view, evaluate): PlainCycle => {
@@ -49,22 +69,28 @@ const cycle: PlainForm<SchedulerView, PlainCycle> = {
     const nominatedTo = Object.fromEntries(nodes.map(({ metadata: { name } }) => [name, view.nominatedTo(name)]))
     return {
       ...view,
-      cluster: { nodes, pods: [...counted, ...waiting] },
+      cluster: {
+        nodes,
+        pods: [...counted, ...waiting],
+        ...namespacesOf(view.cluster, [view.pod, ...counted, ...waiting])
+      },
       nominatedTo,
       storage,
       budgets: view.budgets()
     }
   },
-  toView: ({ budgets, cluster: { nodes, pods }, nominatedTo, storage, ...rest }): SchedulerView => ({
+  toView: ({ budgets, cluster: { namespaces, nodes, pods }, nominatedTo, storage, ...rest }): SchedulerView => ({
     ...rest,
     cluster: new Cluster({
+      namespaces: { named: (name) => ({ metadata: namespaces?.[name] ?? {} }) },
       nodes: { all: () => nodes, named: (name) => nodes.find(({ metadata }) => metadata.name === name) },
       pods: { all: () => pods, by: (_, name) => pods.filter((pod) => nodeOf(pod) === name) }
     }),
     nominatedTo: (node) => nominatedTo[node] ?? [],
     storage: {
       versions: (resource, key) => (storage.versions[`${resource}/${key}`] ?? [undefined]) as never,
-      attachmentsOn: (node) => storage.attachmentsOn[node] ?? 0
+      attachmentsOn: (node) => storage.attachmentsOn[node] ?? 0,
+      capacityOf: ({ metadata }) => storage.capacityOf?.[metadata.name]
     },
     budgets: () => budgets
   })

@@ -1,6 +1,7 @@
 /** The cases of the scheduler. Their nodes have no kubelets, and no controller taints them. */
-import type { Suite } from "#properties/harness/engine/suite/case.ts"
+import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import { observed_ms, schedulerProcess } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
+import { namespaceSelectors } from "#properties/harness/engine/suite/components/scheduler/namespace-selectors.ts"
 import {
   hostPorts,
   nodeAffinity,
@@ -9,14 +10,18 @@ import {
 } from "#properties/harness/engine/suite/components/scheduler/node-filters.ts"
 import { nominations } from "#properties/harness/engine/suite/components/scheduler/nominations.ts"
 import { podAffinity, topologySpread } from "#properties/harness/engine/suite/components/scheduler/pod-filters.ts"
+import { podLevelResources } from "#properties/harness/engine/suite/components/scheduler/pod-level-resources.ts"
 import { preemption, withPriorityClasses } from "#properties/harness/engine/suite/components/scheduler/preemption.ts"
 import { closings, queue } from "#properties/harness/engine/suite/components/scheduler/queue.ts"
 import { failedWrites, restarts, slowBindings } from "#properties/harness/engine/suite/components/scheduler/recovery.ts"
 import { scores } from "#properties/harness/engine/suite/components/scheduler/scores.ts"
+import { storageCapacity } from "#properties/harness/engine/suite/components/scheduler/storage-capacity.ts"
 import { volumeChanges } from "#properties/harness/engine/suite/components/scheduler/volume-changes.ts"
 import { volumeFilters } from "#properties/harness/engine/suite/components/scheduler/volumes.ts"
 import { pairs, wakeUps } from "#properties/harness/engine/suite/components/scheduler/wake-ups.ts"
 import { capacity } from "#properties/harness/engine/suite/input.ts"
+
+const withStorage = (situation: Situation): Situation => ({ ...situation, cluster: { hasStorage: true } })
 
 export const schedulerSuite: Suite = {
   component: "scheduler",
@@ -36,16 +41,19 @@ export const schedulerSuite: Suite = {
   },
   groups: {
     resources,
+    "pod-level-resources": podLevelResources,
     taints,
     "node-affinity": nodeAffinity,
     "host-ports": hostPorts,
     "pod-affinity": podAffinity,
+    "namespace-selectors": namespaceSelectors,
     "topology-spread": topologySpread,
     queue,
     watches: [...wakeUps, ...closings],
     pairs,
     preemption: [...preemption, ...nominations].map(withPriorityClasses),
-    volumes: [...volumeFilters, ...volumeChanges].map((situation) => ({ ...situation, cluster: { hasStorage: true } })),
+    volumes: [...volumeFilters, ...volumeChanges].map(withStorage),
+    "storage-capacity": storageCapacity.map(withStorage),
     scores,
     "failed-writes": failedWrites,
     "stale-caches": slowBindings,

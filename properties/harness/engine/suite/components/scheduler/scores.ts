@@ -9,7 +9,7 @@ import {
   labelled,
   named
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { Situation } from "#properties/harness/engine/suite/case.ts"
+import { caseId, type Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   a,
   arrival,
@@ -52,6 +52,21 @@ const ballast = boundPod("ballast", { labels: {}, main: cpu("500m") })
 
 export const scores: ReadonlyArray<Situation> = [
   preferring("with more room", { others: [boundPod("large", { main: cpu("3") }, b)], main: cpu("500m") }),
+  preferring("without a large pod-level request", {
+    others: [ballast, boundPod("large", { spec: requesting({ cpu: "3" }) }, b)]
+  }),
+  preferring(
+    "that its pod affinity prefers in a selected namespace",
+    {
+      others: [ballast, boundPod("db", db)],
+      spec: weighted("podAffinity", {
+        podAffinityTerm: podTerm("db", {
+          namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": caseId } }
+        })
+      })
+    },
+    inOtherRack
+  ),
   preferring(
     "without a PreferNoSchedule taint",
     {},
