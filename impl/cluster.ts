@@ -224,7 +224,8 @@ const platformLabels = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd
 
 const addWorker = (
   world: World, { name, zone, capacity, labels, taints = [] }: WorkerConfig, parts: Parts,
-  { cloud, disabled = [], events, hasStorage = false, nodeHeartbeat_s, nodeLimits, programs, replaced, rig }: Topology,
+  { cloud, disabled = [], events, hasStorage = false, nodeHeartbeat_s, nodeLimits, programs, replaced, resources = [],
+    rig }: Topology,
   agentRelay: Program = Effect.never
 ): void => {
   const addAgent = (agent: NodeAgent, simulated: Program): void => {
@@ -251,8 +252,9 @@ const addWorker = (
     componentsIn(replaced).flatMap(partsOf).includes("persistentvolume-attach-detach-controller")
   const heartbeats = heartbeatsEvery(nodeHeartbeat_s)
   const evictionSoft_bytes = nodeLimits?.evictionSoft_bytes
-  const agent =
-    kubelet.program({ node: name, programs, heartbeats, hasExternalAttacher, evictionSoft_bytes }, parts.kubelet)
+  const hasCsiDrivers = resources.includes("csidrivers")
+  const agent = kubelet.program(
+    { node: name, programs, heartbeats, hasCsiDrivers, hasExternalAttacher, evictionSoft_bytes }, parts.kubelet)
   addAgent("kubelet", events === true ? withEvents("kubelet", agent) : agent)
   if (!disabled.includes("kube-proxy")) addAgent("kube-proxy", kubeProxy.program(parts.kubeProxy))
 }

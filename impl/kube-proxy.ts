@@ -3,8 +3,8 @@
  *
  * It has its own informers and no persistent state: after a restart, the first sync replaces all rules. The kernel
  * keeps applying the rules while kube-proxy is down.
- * Deviates: kube-proxy does not watch its own Node, which only topology hints and its health status would need. Its
- * health is in the journal and is not served over HTTP.
+ * Deviates: kube-proxy watches its Node only once an endpoint has a hint for a zone, and ignores such hints
+ * until it has listed the Node. Its health is in the journal and is not served over HTTP.
  */
 import { Effect } from "effect"
 import * as client from "#impl/client.ts"
@@ -16,6 +16,8 @@ import { rulesOf } from "#impl/kube-proxy/rules.ts"
 import { type Draws, Machine, type Network, Process } from "#impl/ports.ts"
 import { NodeNetwork } from "#impl/ports/node-network.ts"
 import { keyOf } from "#model/kinds.ts"
+import type { Node } from "#model/objects/node.ts"
+import { zoneLabel } from "#model/objects/taints.ts"
 
 /** The override points of kube-proxy. */
 export interface Parts {
@@ -45,12 +47,15 @@ const run = (parts: Parts) => Effect.gen(function*() {
   const informers = yield* parts.informers
   const services = informers.of("services", serviceSelectors)
   const slices = informers.of("endpointslices", sliceSelectors)
+  const { name } = yield* Machine
+  let ownNode: informer.Informer<Node> | undefined
   const proxier = new Proxier({
-    node: (yield* Machine).name, process: yield* Process, network: yield* NodeNetwork, journal: yield* Journal,
+    node: name, process: yield* Process, network: yield* NodeNetwork, journal: yield* Journal,
     rulesOf: parts.rulesOf,
     tell: () => {
       services.tell()
       slices.tell()
+      ownNode?.tell()
     }
   })
   services.addHandlers({
@@ -63,6 +68,13 @@ const run = (parts: Parts) => Effect.gen(function*() {
     updated: (before, slice) => parts.sliceChanged(proxier, before, slice),
     deleted: (slice) => parts.sliceChanged(proxier, slice, undefined)
   })
+  const nodeChanged = ({ metadata }: Node): void => proxier.zoneChanged(metadata.labels?.[zoneLabel])
+  const watchNodeFor = ({ endpoints }: Slice): void => {
+    if (ownNode !== undefined || endpoints?.some(({ hints }) => hints?.forZones) !== true) return
+    ownNode = informers.of("nodes", { fieldSelector: `metadata.name=${name}` })
+    ownNode.addHandlers({ added: nodeChanged, updated: (_before, node) => nodeChanged(node) })
+  }
+  slices.addHandlers({ added: watchNodeFor, updated: (_before, slice) => watchNodeFor(slice) })
   yield* services.synced
   yield* slices.synced
   return yield* proxier.run()

@@ -111,7 +111,7 @@ const connect = (
 
 const run = (
   parts: Parts, programs: ProgramRules | undefined, heartbeats: Heartbeats, hasExternalAttacher: boolean,
-  soft_bytes: number | undefined
+  soft_bytes: number | undefined, hasCsiDrivers: boolean
 ) => Effect.gen(function*() {
   const [process, machine, journal, draws] = [yield* Process, yield* Machine, yield* Journal, yield* Draws]
   const api = yield* client.Client
@@ -134,6 +134,7 @@ const run = (
   const informers = yield* parts.informers
   const node = informers.of("nodes", { fieldSelector: `metadata.name=${machine.name}` })
   const volumes = new VolumeManager({ process, draws, client: api, volumes: nodeVolumes, node, hasExternalAttacher,
+    hasCsiDrivers,
     post: (inUse, version) => agent.post(inUse, version), untilNextStatus_ms: () => agent.untilNextStatus_ms })
   const workers: PodWorkers = new PodWorkers({
     process, machine, draws, volumes, runtime, network: yield* NodeNetwork, journal: workerJournal, parts, statuses,
@@ -184,14 +185,17 @@ const run = (
 })
 
 export const program = (
-  { evictionSoft_bytes, hasExternalAttacher = false, heartbeats = heartbeatsEvery(), programs }: {
+  { evictionSoft_bytes, hasCsiDrivers = false, hasExternalAttacher = false, heartbeats = heartbeatsEvery(),
+    programs }: {
     readonly node?: string; readonly programs?: ProgramRules | undefined; readonly heartbeats?: Heartbeats
     readonly hasExternalAttacher?: boolean; readonly evictionSoft_bytes?: number | undefined
+    readonly hasCsiDrivers?: boolean
   } = {},
   replaced: Partial<Parts> = {}
 ): Effect.Effect<never, never, Process | Network | NodeNetwork | NodeVolumes | Disk | Machine | Draws | Journal> =>
   Effect.gen(function*() {
     const api = yield* client.make("kubelet")
-    const running = run({ ...defaultParts, ...replaced }, programs, heartbeats, hasExternalAttacher, evictionSoft_bytes)
+    const running = run({ ...defaultParts, ...replaced }, programs, heartbeats, hasExternalAttacher, evictionSoft_bytes,
+      hasCsiDrivers)
     return yield* Effect.provideService(running, client.Client, api)
   })

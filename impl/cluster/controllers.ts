@@ -89,7 +89,7 @@ export const controllersOf = (world: World, settings: Settings, parts: Controlle
     served.includes("statefulsets") && statefulSet.controller(parts.statefulSet),
     served.includes("daemonsets") && daemonSet.controller(parts.daemonSet),
     hasStorage && persistentVolume.controller(parts.persistentVolume),
-    hasStorage && attachDetach.controller(parts.attachDetach),
+    hasStorage && attachDetach.controller(parts.attachDetach, served),
     hasStorage && volumeProtection.controller(parts.volumeProtection),
     hasStorage && ephemeralVolume.controller(parts.ephemeralVolume),
     served.includes("replicationcontrollers") && replicaSet.replicationController(parts.replicaSet),

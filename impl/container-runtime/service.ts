@@ -70,16 +70,18 @@ const runSandbox = (context: Context, call: Extract<Call, { verb: "runSandbox" }
   const { records, sandboxCreations, state } = context
   const { podCIDR } = state.content
   const isTaken = sandboxesOf(context).some(({ attempt, pod }) => pod.uid === call.pod.uid && attempt === call.attempt)
+  const { isHostNetwork = false } = call
   // A slow runtime may get to the call long after the pod is gone.
-  if (isTaken || podCIDR === undefined || !context.isCallerWaiting()) return yield* refused
+  if (isTaken || (podCIDR === undefined && !isHostNetwork) || !context.isCallerWaiting()) return yield* refused
   const id = context.draws.uuid("container-runtime/sandbox", `${call.pod.uid}/${call.attempt}`)
-  const ip = freeIp(context, podCIDR)
+  const ip = isHostNetwork ? context.network.ip : freeIp(context, podCIDR!)
   if (ip === undefined) return yield* refused
   const sandbox: SandboxStatus = { id, pod: call.pod, attempt: call.attempt, ip, state: "ready",
       ...call.stored && { stored: call.stored } }
   yield* records.append({ kind: "sandbox", sandbox })
   context.network.addNamespace(id, ip, sandbox.pod.uid)
-  state.wroteSandbox(sandbox, { type: "sandbox.created", ...labelsOf(sandbox), attempt: sandbox.attempt, ip }, "ready")
+  state.wroteSandbox(sandbox, { type: "sandbox.created", ...labelsOf(sandbox), attempt: sandbox.attempt, ip,
+    ...isHostNetwork && { isHostNetwork } }, "ready")
   // Publish only once durable: the kubelet creates containers in it and derives the next attempt number from it.
   sandboxCreations.set(id, sandbox)
   const synced = yield* Effect.exit(records.sync)

@@ -22,11 +22,14 @@ import type * as kit from "#impl/controller.ts"
 import { claimsConcerned } from "#impl/controller/claims.ts"
 import { podsByNode } from "#impl/controller/indexes.ts"
 import type { Sync } from "#impl/controller/sync.ts"
-import type { Informers } from "#impl/informer.ts"
+import { informerIfServed, type Informers } from "#impl/informer.ts"
+import type { Controller } from "#impl/ports/controllers.ts"
+import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { unmountTimeout_ms, workers } from "#model/limits/controllers/attach-detach.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
+import type { Driver } from "#model/objects/stored/storage.ts"
 import type { VolumeAttachment } from "#model/objects/volume-attachment.ts"
 import {
   attachmentNameOf, claimsOf, isForOneNode, outOfService, uniqueNameOf
@@ -143,12 +146,15 @@ const attach = (
   }), "AlreadyExists", () => Effect.void)
 }
 
-const act = (sync: Sync<Volumes>, input: SyncInput, on: Services): Effect.Effect<number | undefined, ApiError> =>
+const act = (served: ReadonlyArray<string>) => (
+  sync: Sync<Volumes>, input: SyncInput, on: Services
+): Effect.Effect<number | undefined, ApiError> =>
   Effect.gen(function*() {
     const { memory, object: volume, parts, view } = input
     const uniqueName = uniqueNameOf(volume)
     if (uniqueName === undefined) return undefined
-    const desiredNodes = desiredNodesOf(volume, view)
+    const csiDriver = informerIfServed<Driver>(view, served, "csidrivers")?.get(volume.spec.csi!.driver)
+    const desiredNodes = csiDriver?.spec.attachRequired === false ? new Set<string>() : desiredNodesOf(volume, view)
     const attachments = view.of("volumeattachments").index("volume", volumeOf)(volume.metadata.name).slice()
     // The caches change while the sync waits for a response, so it reads them first.
     const nodes = attachments.map(({ spec }) => view.of("nodes").get(spec.nodeName))
@@ -200,18 +206,24 @@ const attachedTo = ({ metadata: { name } }: Node, view: Informers["Service"]): R
 const neededOn = ({ metadata: { name } }: Node, view: Informers["Service"]): ReadonlyArray<string> => volumesOf(view,
   podsByNode(view.of("pods"))(name).flatMap(claimsOf))
 
-export const controller = make<Volumes, never, OwnParts, Memory>("persistentvolume-attach-detach-controller", {
+const volumesOfDriver = ({ metadata }: ApiObject, view: Informers["Service"]): ReadonlyArray<string> =>
+  [...view.of("persistentvolumes").values()].filter(({ spec }) => spec.csi?.driver === metadata.name).map(keyOf)
+
+export const controller = (
+  parts?: Partial<Parts>, served: ReadonlyArray<string> = []
+): Controller => make<Volumes, never, OwnParts, Memory>("persistentvolume-attach-detach-controller", {
   queue: "attach-detach", of: "persistentvolumes", workers, parts: { excludes: () => true, forces }, isConsistent: true,
   memory: () => ({ unneeded: new Map(), deleted: new Set() }),
   also: {
     pods: (pod, view, _change, before) => volumesOf(view, claimsConcerned(pod, before)),
     persistentvolumeclaims: ({ spec: { volumeName } }) => volumeName === undefined ? [] : [volumeName],
     volumeattachments: volumeOf,
+    ...served.includes("csidrivers") && { csidrivers: volumesOfDriver },
     nodes: (node, view, _change, before) => [
       ...before === undefined ? [...attachedTo(node, view), ...neededOn(node, view)] : [],
       ...[...new Set([...volumesOn(node), ...before === undefined ? [] : volumesOn(before)])].flatMap((name) =>
         view.of("persistentvolumes").index("unique", uniqueNames)(name).map(({ metadata }) => metadata.name))
     ]
   },
-  act
-})
+  act: act(served)
+})(parts)

@@ -3,8 +3,8 @@
  *
  * Source: pkg/controller/endpointslice/endpointslice_controller.go; staging/src/k8s.io/endpointslice/reconciler.go,
  * v1.36.
- * Deviates: The EndpointSlice controller writes no topology hints. A Service is not dropped from the queue after 15
- * consecutive failures.
+ * Deviates: The EndpointSlice controller writes no hints for the annotation topology-mode. A Service is not dropped
+ * from the queue after 15 consecutive failures.
  */
 import { Effect } from "effect"
 import { type ApiError, hasCause } from "#impl/client/errors.ts"

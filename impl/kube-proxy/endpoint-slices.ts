@@ -16,6 +16,7 @@ export interface Endpoint {
   readonly ready: boolean
   readonly serving: boolean
   readonly terminating: boolean
+  readonly hints?: Given["hints"]
 }
 /** One Service's endpoints by port name, sorted by address. */
 export type EndpointsByPort = ReadonlyMap<string, ReadonlyArray<Endpoint>>
@@ -107,9 +108,9 @@ export class EndpointSlices {
     return new Map([...byPort].map(([name, found]) => [name, [...found.values()].sort(byAddress)]))
   }
 
-  #endpoint({ addresses, conditions, nodeName }: Given, port: number): Endpoint {
+  #endpoint({ addresses, conditions, hints, nodeName }: Given, port: number): Endpoint {
     const { ready, serving, terminating } = conditions ?? {}
     return { ip: addresses[0]!, port, isLocal: nodeName === this.#node, ready: ready ?? true, serving: serving ?? true,
-      terminating: terminating ?? false }
+      terminating: terminating ?? false, hints }
   }
 }

@@ -43,6 +43,8 @@ export class Proxier {
   /** A failed sync loses the changes that it checked out, so the next one is a full sync, as after a start. */
   #needsFull = true
   #fullAt_ms = 0
+  #zone: string | undefined
+  #hasNewZone = false
   #wake: Cell<void>
   #healthTimer: Timer | undefined
 
@@ -59,6 +61,12 @@ export class Proxier {
   }
   sliceChanged(before: Slice | undefined, slice: Slice | undefined): void {
     if (this.slices.update(before, slice)) this.#changed()
+  }
+  zoneChanged(zone: string | undefined): void {
+    if (zone === this.#zone) return
+    this.#zone = zone
+    this.#hasNewZone = true
+    this.#changed()
   }
 
   #changed(): void {
@@ -101,7 +109,8 @@ export class Proxier {
       const full = this.#needsFull || now_ms - this.#fullAt_ms >= limits.fullSyncPeriod_ms
       tell()
       this.#record({ type: "proxier.syncBegan", full }, "syncing")
-      this.#updateRules(full)
+      this.#updateRules(full || this.#hasNewZone)
+      this.#hasNewZone = false
       const rules = [...this.#rules.values()].flat()
       const failure = yield* Effect.match(network.writeRules(rules), {
         onSuccess: () => undefined, onFailure: ({ reason }) => reason
@@ -143,11 +152,12 @@ export class Proxier {
 
   #updateRules(full: boolean): void {
     const changed = new Set([...this.services.checkout(), ...this.slices.checkout()])
+    const topology = { node: this.#on.node, zone: this.#zone }
     if (full) this.#rules.clear()
     // A deleted Service keeps an empty list until the next full sync.
     for (const service of full ? this.services.keys : changed) {
       this.#rules.set(service,
-        this.#on.rulesOf(service, this.services.portsOf(service), this.slices.endpointsOf(service)))
+        this.#on.rulesOf(service, this.services.portsOf(service), this.slices.endpointsOf(service), topology))
     }
   }
 

@@ -3,7 +3,7 @@
  * model/kube-proxy.ts.
  *
  * Source: CategorizeEndpoints in pkg/proxy/topology.go, syncProxyRules in pkg/proxy/iptables/proxier.go, v1.36.
- * Deviates: kube-proxy ignores topology hints and `loadBalancerSourceRanges`.
+ * Deviates: kube-proxy ignores `loadBalancerSourceRanges`.
  */
 import type { Endpoint, EndpointsByPort } from "#impl/kube-proxy/endpoint-slices.ts"
 import type { ServicePort } from "#impl/kube-proxy/services.ts"
@@ -19,12 +19,30 @@ const usableEndpoints = (endpoints: ReadonlyArray<Endpoint>): ReadonlyArray<Endp
   return ready.length > 0 ? ready : endpoints.filter(({ serving, terminating }) => serving && terminating)
 }
 
+/** Where kube-proxy runs. */
+export interface Topology {
+  readonly node?: string
+  readonly zone?: string | undefined
+}
+
+/** The endpoints whose hints have this name. Undefined if there is none, or if any endpoint lacks such hints. */
+const hintedFor = (
+  endpoints: ReadonlyArray<Endpoint>, field: "forNodes" | "forZones", name: string | undefined
+): ReadonlyArray<Endpoint> | undefined => {
+  if (!endpoints.every(({ hints, ready }) => ready && hints?.[field]?.length)) return undefined
+  const hinted = endpoints.filter(({ hints }) => hints![field]!.some((hint) => hint.name === name))
+  return hinted.length === 0 ? undefined : hinted
+}
+
 const verdictOf = (endpoints: ReadonlyArray<Endpoint>): Verdict => endpoints.length === 0 ? drop
   : { type: "backends", backends: endpoints.map(({ ip, port }) => ({ ip, port })) }
 
-const ruleOf = (service: string, port: ServicePort, endpoints: ReadonlyArray<Endpoint>): ServiceRule => {
+const ruleOf = (
+  service: string, port: ServicePort, endpoints: ReadonlyArray<Endpoint>, { node, zone }: Topology
+): ServiceRule => {
   const { frontend, isExternalLocal, isInternalLocal, name } = port
-  const clusterEndpoints = usableEndpoints(endpoints)
+  const usable = usableEndpoints(endpoints)
+  const clusterEndpoints = hintedFor(usable, "forNodes", node) ?? hintedFor(usable, "forZones", zone) ?? usable
   const toAll = clusterEndpoints.length === 0 ? reject : verdictOf(clusterEndpoints)
   const toLocal = clusterEndpoints.length === 0 ? reject
     : verdictOf(usableEndpoints(endpoints.filter(({ isLocal }) => isLocal)))
@@ -35,5 +53,5 @@ const ruleOf = (service: string, port: ServicePort, endpoints: ReadonlyArray<End
 }
 
 export const rulesOf = (
-  service: string, ports: ReadonlyArray<ServicePort>, endpoints: EndpointsByPort
-): ReadonlyArray<ServiceRule> => ports.map((port) => ruleOf(service, port, endpoints.get(port.name) ?? none))
+  service: string, ports: ReadonlyArray<ServicePort>, endpoints: EndpointsByPort, topology: Topology = {}
+): ReadonlyArray<ServiceRule> => ports.map((port) => ruleOf(service, port, endpoints.get(port.name) ?? none, topology))

@@ -1,8 +1,7 @@
 /**
  * The handlers of probes and lifecycle hooks: a request from the node to the pod's IP, or a command in the container.
  * Deviates: A gRPC probe is an HTTP request. The scheme and headers of a probe have no effect on the response.
- * Deviates: A pod with hostNetwork has its own pod IP, which also gets its probes of the loopback address. A host port
- * counts for scheduling, but carries no traffic.
+ * Deviates: A host port counts for scheduling, but carries traffic only for a pod with hostNetwork.
  * Source: pkg/kubelet/prober/prober.go runProbe, pkg/probe, v1.36.
  */
 import { Effect } from "effect"
@@ -55,7 +54,11 @@ export class Handlers {
     const port = action && portOf(container, action.port)
     if (to === undefined || port === undefined) return Effect.fail(noOutcome)
     const path = tcpSocket === undefined ? httpGet?.path ?? `/${grpc?.service ?? ""}` : ""
-    return Effect.map(this.#network.request({ from: { type: "node" }, to, port, path, timeout_ms, id }), outcomeOf)
+    // The sandbox tells apart the pods with hostNetwork whose programs listen on any port.
+    const origin = isOwn && pod.spec.hostNetwork === true
+      ? { from: { type: "sandbox", id: run.sandbox }, to: "127.0.0.1" } as const
+      : { from: { type: "node" }, to } as const
+    return Effect.map(this.#network.request({ ...origin, port, path, timeout_ms, id }), outcomeOf)
   }
 
   #exec({ id }: Run, command: ReadonlyArray<string>, timeout_ms: number, isHook: boolean

@@ -105,7 +105,7 @@ export const statusFor = (input: StatusInput, before: PodStatus, holdsTerminal: 
     ephemeralContainerStatuses: pod.spec.ephemeralContainers
       && byName(pod.spec.ephemeralContainers.map((one) => ephemeralStatus(input, one))),
     startTime: before.startTime ?? timeOf(wall_ms),
-    podIP: sandbox?.ip ?? before.podIP,
+    podIP: (pod.spec.hostNetwork === true ? hostIP : sandbox?.ip) ?? before.podIP,
     reason: before.reason,
     message: before.message
   })

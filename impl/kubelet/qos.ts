@@ -4,17 +4,27 @@
  * Source: pkg/kubelet/qos/policy.go GetContainerOOMScoreAdjust, v1.36.
  */
 import type { Container, Pod } from "#model/objects/pod.ts"
+import { containerTotals } from "#model/objects/pod/resources.ts"
 import { amount } from "#model/objects/quantity.ts"
+import { podLevelOf } from "#model/objects/requests.ts"
 
 const guaranteed = -997
 const bestEffort = 1000
+
+/** Each container gets an equal share of the pod-level request that no container has claimed. */
+const sharedRequest_bytes = ({ spec }: Pod): number => {
+  const ofPod = podLevelOf(spec, "requests")["memory"]
+  if (ofPod === undefined) return 0
+  const remaining = amount("memory", ofPod) - amount("memory", containerTotals(spec, "requests")["memory"] ?? "0")
+  return Math.floor(remaining / (spec.containers.length + (spec.initContainers?.length ?? 0)))
+}
 
 /** The larger a Burstable container's memory request, the lower its score and the later it is killed. */
 const scoreOf = (pod: Pod, { resources }: Container, capacity_bytes: number): number => {
   const { spec: { priorityClassName }, status: { qosClass } } = pod
   if (qosClass === "Guaranteed" || priorityClassName === "system-node-critical") return guaranteed
   if (qosClass === "BestEffort") return bestEffort
-  const request_bytes = amount("memory", resources.requests?.["memory"] ?? "0")
+  const request_bytes = amount("memory", resources.requests?.["memory"] ?? "0") + sharedRequest_bytes(pod)
   const score = 1000 - Math.floor(1000 * request_bytes / Math.max(1, capacity_bytes))
   return Math.min(bestEffort - 1, Math.max(1000 + guaranteed, score))
 }
@@ -23,7 +33,7 @@ const scoreOf = (pod: Pod, { resources }: Container, capacity_bytes: number): nu
 export const allowanceOf = (
   pod: Pod, container: Container, capacity_bytes: number
 ): { readonly memoryLimit?: number; readonly oomScoreAdj: number } => {
-  const limit = container.resources.limits?.["memory"]
+  const limit = container.resources.limits?.["memory"] ?? podLevelOf(pod.spec, "limits")["memory"]
   const oomScoreAdj = scoreOf(pod, container, capacity_bytes)
   return limit === undefined ? { oomScoreAdj } : { oomScoreAdj, memoryLimit: amount("memory", limit) }
 }

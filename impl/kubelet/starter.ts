@@ -102,8 +102,10 @@ export class Starter {
       for (const start of actions.start) yield* this.#startOne(worker, sandbox.id, start)
     })
   }
-  #sandbox({ metadata: { name, namespace, uid } }: Pod, attempt: number): Effect.Effect<SandboxStatus, RuntimeFailed> {
-    return Effect.map(this.#runtime.call({ verb: "runSandbox", pod: { uid, namespace, name }, attempt }),
+  #sandbox({ metadata, spec }: Pod, attempt: number): Effect.Effect<SandboxStatus, RuntimeFailed> {
+    const { name, namespace, uid } = metadata
+    const isHostNetwork = spec.hostNetwork === true
+    return Effect.map(this.#runtime.call({ verb: "runSandbox", pod: { uid, namespace, name }, attempt, isHostNetwork }),
       (response) => (response as ResponseOf<"sandbox">).sandbox)
   }
 

@@ -15,6 +15,7 @@
  */
 import { createHash } from "node:crypto"
 import { Effect, Semaphore } from "effect"
+import { requiresAttachment } from "#impl/client/csi-drivers.ts"
 import type { ApiError } from "#impl/client/errors.ts"
 import type { Informer } from "#impl/informer.ts"
 import { type Dependencies as LocalDependencies, LocalVolumes, notReady, notYet } from "#impl/kubelet/local-volumes.ts"
@@ -33,6 +34,8 @@ import {
 export interface Dependencies extends LocalDependencies {
   /** True if a real attach-detach controller names the VolumeAttachments. */
   readonly hasExternalAttacher: boolean
+  /** True if the cluster serves CSIDrivers. */
+  readonly hasCsiDrivers: boolean
   readonly node: Informer<Node>
   /** Posts the Node's status with this list, conditional on the resourceVersion. */
   readonly post: (volumesInUse: ReadonlyArray<string>, resourceVersion: string) => Effect.Effect<Node, ApiError>
@@ -65,7 +68,8 @@ export class VolumeManager {
   readonly #desired = new Map<string, ReadonlyArray<string>>()
   /**
    * The volumes that need no attachment and have been set up, by pod UID.
-   * Deviates: A PersistentVolume without a CSI source, such as hostPath, local or nfs, is a directory on each node.
+   * Deviates: A PersistentVolume that needs no attachment is a directory on each node. That applies to hostPath, local
+   * and nfs, and to a CSI driver without attachRequired.
    */
   readonly #directories = new Map<string, Set<string>>()
   readonly #waiting = new Set<Waiting>()
@@ -102,7 +106,7 @@ export class VolumeManager {
         if (claim === undefined || !isUsed(pod, name) || mounted.some(({ volume }) => volume === name)) continue
         if (this.#directories.get(uid)?.has(name) === true) continue
         const volume = yield* this.#volumeOf(pod, claim)
-        if (volume.spec.csi !== undefined) volumes.push([name, volume])
+        if (yield* this.#isAttachable(volume)) volumes.push([name, volume])
         else {
           this.#on.volumes.bind(uid, name, `volumes/${volume.metadata.name}`)
           this.#directories.set(uid, (this.#directories.get(uid) ?? new Set()).add(name))
@@ -122,6 +126,12 @@ export class VolumeManager {
         yield* lock.withPermits(1)(this.#mountOne(uid, name, one))
       }
     })
+  }
+
+  /** Deviates: The kubelet reads a CSIDriver when it mounts a volume. Kubernetes watches them. */
+  #isAttachable({ spec: { csi } }: PersistentVolume): Effect.Effect<boolean, ApiError> {
+    if (csi === undefined || !this.#on.hasCsiDrivers) return Effect.succeed(csi !== undefined)
+    return requiresAttachment(this.#on.client, csi.driver)
   }
 
   /** A volume is reported as in use only with the next periodic status of the Node. */

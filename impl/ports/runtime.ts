@@ -50,7 +50,8 @@ export interface ContainerState extends Keeps {
 
 export type Call =
   /** Rejected while a sandbox with the same pod and attempt exists, because together they form its name. */
-  | { readonly verb: "runSandbox"; readonly pod: PodLabels; readonly attempt: number } & Keeps
+  | { readonly verb: "runSandbox"; readonly pod: PodLabels; readonly attempt: number
+      readonly isHostNetwork?: boolean } & Keeps
   /** Kills the containers still running in the sandbox. Idempotent. */
   | { readonly verb: "stopSandbox"; readonly id: string }
   /** Removes its containers too. Idempotent. */

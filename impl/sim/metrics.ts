@@ -15,6 +15,7 @@ import type { LabelSelector } from "#model/objects/metadata.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import { isActive, isReady } from "#model/objects/pod/phase.ts"
 import { lastingOf } from "#model/objects/pod/roles.ts"
+import { podLevelOf } from "#model/objects/requests.ts"
 import { parseLabelSelector } from "#model/objects/selector-text.ts"
 import { timeOf } from "#model/objects/time.ts"
 import { amount } from "#model/objects/quantity.ts"
@@ -30,8 +31,8 @@ interface Surroundings {
 const mib_bytes = 1024 * 1024
 const workloadKinds: ReadonlySet<string> =
   new Set(["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet", "DaemonSet"])
-const usage = ({ resources }: Container, resource: string, idle: number, demand: number): number => {
-  const limit = resources?.limits?.[resource]
+const usage = ({ spec }: Pod, { resources }: Container, resource: string, idle: number, demand: number): number => {
+  const limit = resources?.limits?.[resource] ?? podLevelOf(spec, "limits")[resource]
   return Math.min(Math.max(idle, Math.floor(demand)), limit === undefined ? Infinity : amount(resource, limit))
 }
 
@@ -78,8 +79,8 @@ export class SimMetrics implements Metrics {
       if (pod === undefined || now_ms - since_ms < metricsWindow_ms || !this.#isUp(pod)) return []
       const containers = lastingOf(pod.spec).map((container) => {
         const [cpu_m = 0, memory_bytes = 0] = (container === pod.spec.containers[0] ? demands.get(uid) : []) ?? []
-        return { name: container.name, cpu_m: usage(container, "cpu", idleCpu_m, cpu_m),
-          memory_bytes: usage(container, "memory", idleMemory_bytes, memory_bytes) }
+        return { name: container.name, cpu_m: usage(pod, container, "cpu", idleCpu_m, cpu_m),
+          memory_bytes: usage(pod, container, "memory", idleMemory_bytes, memory_bytes) }
       })
       return [{ uid, wall_ms: this.#on.epoch_ms + now_ms, containers }]
     })

@@ -30,6 +30,7 @@ interface Scene {
   readonly client?: "a" | "b" | "out"
   readonly listener?: Partial<Listener>
   readonly faults?: ReadonlyArray<Fault>
+  readonly isHostNetwork?: boolean
   readonly times?: number
   readonly seed?: number
   /** An action that the processes on both nodes perform this many ms after the request was sent. */
@@ -42,7 +43,6 @@ const play = (scene: Scene): Played => {
   const responses: Array<Response> = []
   const at_ms: Array<number> = []
   const world = new World({ seed: scene.seed ?? 1, listen: (line) => lines.push(line), freeze: true })
-  const { a, b } = pod
   const ask = Effect.gen(function*() {
     const network = yield* NodeNetwork
     const process = yield* Process
@@ -60,7 +60,8 @@ const play = (scene: Scene): Played => {
       world.addProcess({ name: `runtime/${machine}`, machine, program: Effect.gen(function*() {
         const network = yield* NodeNetwork
         const process = yield* Process
-        network.addNamespace(`s-${machine}`, (machine === "a" ? a : b).ip, `uid-${machine}`)
+        const { ip } = scene.isHostNetwork === true ? network : pod[machine]
+        network.addNamespace(`s-${machine}`, ip, `uid-${machine}`)
         const listener = { container: `c-${machine}`, accepts: () => true, runs: () => true,
           serve: () => ({ code: 200, after_ms: 20 }), ...scene.listener }
         expect(network.listen(`s-${machine}`, 8080, listener)).toBe(true)
@@ -90,6 +91,14 @@ describe("a request", () => {
     expect(types).toEqual(["sent", "routed", "arrived", "answered"])
     expect(lines[2]!.event).toMatchObject({ node: "b", podUid: "uid-b" })
     expect(lines.slice(1).map(({ cause }) => cause)).toEqual(lines.slice(0, 3).map(({ seq }) => seq))
+  })
+
+  it("reaches a pod with hostNetwork at its node's address, which refuses other ports", () => {
+    let ip = ""
+    play({ later: [0, (network, machine) => void (ip = machine === "b" ? network.ip : ip)] })
+    const at = (port: number) => play({ isHostNetwork: true, rules: [rule(to({ ip, port }))] })
+    expect(at(8080).responses).toEqual([{ type: "answered", code: 200, by: "c-b" }])
+    expect(at(8081).types).toEqual(["sent", "routed", "refused"])
   })
 
   it("is spread over the backends, or sent to a single one with affinity", () => {

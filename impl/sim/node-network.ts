@@ -13,6 +13,7 @@ import { whyUnmet } from "#impl/sim/node-network/reachability.ts"
 import { Rules } from "#impl/sim/node-network/rules.ts"
 import type { ProcessScheduler } from "#impl/sim/scheduler.ts"
 import { suspension } from "#impl/sim/suspension.ts"
+import { anyPort } from "#model/objects/programs.ts"
 import * as limits from "#model/limits/node-network.ts"
 
 export class SimNodeNetwork implements NetworkNode {
@@ -23,11 +24,16 @@ export class SimNodeNetwork implements NetworkNode {
   boots = 0
   /** The time until which a writer holds the rules lock. */
   #lockedUntil_us = 0
-  /** Deviates: Only one process per machine, kube-proxy, can listen on the host network. */
+  /** Deviates: Only one process per machine, kube-proxy, can listen on the host network beside the pods. */
   #server: Server | undefined
   readonly #fabric: Fabric
   readonly #namespaces = new Map<string, Namespace>()
   readonly #byIP = new Map<string, Namespace>()
+  /**
+   * The sandboxes with hostNetwork.
+   * Deviates: Two pods with hostNetwork can listen on one port of a node. The older one gets the connections.
+   */
+  readonly #onHost = new Set<Namespace>()
 
   constructor(machine: NetworkHost, fabric: Fabric) {
     this.machine = machine
@@ -59,8 +65,15 @@ export class SimNodeNetwork implements NetworkNode {
     }
   }
 
-  at(ip: string): Namespace | undefined {
-    return this.#byIP.get(ip)
+  at(ip: string, port: number): Namespace | undefined {
+    if (ip !== this.ip) return this.#byIP.get(ip)
+    const listening = (own: number): Namespace | undefined =>
+      [...this.#onHost].find(({ listeners }) => listeners.get(own)?.runs())
+    return listening(port) ?? listening(anyPort)
+  }
+  ofPod(uid: string, ip: string): Namespace | undefined {
+    const candidates = ip === this.ip ? [...this.#onHost] : [this.#byIP.get(ip)]
+    return candidates.find((namespace) => namespace?.podUid === uid)
   }
   /** The process that listens at that port of the machine. */
   serverAt(port: number): Server | undefined {
@@ -124,6 +137,7 @@ export class SimNodeNetwork implements NetworkNode {
   #addNamespace(sandbox: string, ip: string, podUid: string): void {
     const namespace: Namespace = { ip, podUid, listeners: new Map(), serving: new Set(), outgoing: new Set() }
     this.#namespaces.set(sandbox, namespace)
+    if (ip === this.ip) return void this.#onHost.add(namespace)
     this.#byIP.set(ip, namespace)
     this.#fabric.settle(ip, this)
   }
@@ -132,6 +146,7 @@ export class SimNodeNetwork implements NetworkNode {
     const namespace = this.#namespaces.get(sandbox)
     if (namespace === undefined) return
     this.#namespaces.delete(sandbox)
+    this.#onHost.delete(namespace)
     if (this.#byIP.get(namespace.ip) === namespace) {
       this.#byIP.delete(namespace.ip)
       this.#fabric.leave(namespace.ip, this)

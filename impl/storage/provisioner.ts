@@ -9,6 +9,7 @@
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
+import { requiresAttachment } from "#impl/client/csi-drivers.ts"
 import type { ApiError } from "#impl/client/errors.ts"
 import { controller as make } from "#impl/controller.ts"
 import { NotYet } from "#impl/controller/sync.ts"
@@ -20,8 +21,10 @@ import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-cla
 import type { GivenPersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { StorageClass } from "#model/objects/storage-class.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { annotationOf, driver, inOneZone, provisionedBy, provisioner as provisionerAnnotation,
-  provisionerFinalizer, selectedNode } from "#model/objects/volume-constants.ts"
+import {
+  annotationOf, driver, inOneZone, provisionedBy, provisioner as provisionerAnnotation, provisionerFinalizer,
+  replacedProvisioner, selectedNode
+} from "#model/objects/volume-constants.ts"
 
 export const limiter = { first_ms: driverRetry_ms, max_ms: driverRetry_ms_max }
 /** Turns a failed or unanswered storage call into a retry by the work queue. */
@@ -56,8 +59,16 @@ const clearSelection = (
 ): Effect.Effect<PersistentVolumeClaim, ApiError> => client.patch("persistentvolumeclaims", namespace, name,
   { metadata: { resourceVersion, annotations: { [selectedNode]: null } } })
 
+/** A volume names the replaced provisioner if that needs no attachment, so that its CSIDriver applies. */
+const driverFor = ({ metadata }: StorageClass, client: Client["Service"]): Effect.Effect<string, ApiError> => {
+  const replaced = metadata.annotations?.[replacedProvisioner]
+  if (replaced === undefined) return Effect.succeed(driver)
+  return Effect.map(requiresAttachment(client, replaced), (isRequired) => isRequired ? driver : replaced)
+}
+
 const volumeFor = (
-  claim: PersistentVolumeClaim, storageClass: StorageClass, handle: string, zone: string | undefined
+  claim: PersistentVolumeClaim, storageClass: StorageClass,
+  csi: { readonly driver: string; readonly volumeHandle: string }, zone: string | undefined
 ): GivenPersistentVolume => {
   const { metadata: { name, namespace, uid }, spec } = claim
   return {
@@ -67,7 +78,7 @@ const volumeFor = (
     spec: {
       accessModes: spec.accessModes, capacity: { storage: spec.resources.requests["storage"]! },
       claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", name, namespace, uid },
-      csi: { driver, volumeHandle: handle }, persistentVolumeReclaimPolicy: storageClass.reclaimPolicy,
+      csi, persistentVolumeReclaimPolicy: storageClass.reclaimPolicy,
       storageClassName: storageClass.metadata.name, volumeMode: spec.volumeMode,
       ...affinityFor(storageClass, zone)
     }
@@ -101,8 +112,9 @@ export const provisioner = (storage: Storage["Service"]): Controller =>
         return undefined
       }
       const handle = yield* orRetry(storage.create(nameFor(claim), claim.spec.resources.requests["storage"]!))
+      const csi = { driver: yield* driverFor(storageClass, client), volumeHandle: handle }
       yield* Effect.catchTag(sync.write({ verb: "create", resource: "persistentvolumes" },
-        client.create("persistentvolumes", volumeFor(claim, storageClass, handle, zone))), "AlreadyExists", () =>
+        client.create("persistentvolumes", volumeFor(claim, storageClass, csi, zone))), "AlreadyExists", () =>
           Effect.void)
       return undefined
     })

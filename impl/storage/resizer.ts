@@ -15,7 +15,7 @@ import { hasCondition } from "#model/objects/conditions.ts"
 import type { PersistentVolumeClaim, PersistentVolumeClaimStatus } from "#model/objects/persistent-volume-claim.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import { timeOf } from "#model/objects/time.ts"
-import { driver } from "#model/objects/volume-constants.ts"
+import { driver, provisionedBy } from "#model/objects/volume-constants.ts"
 
 const resizing = "Resizing"
 
@@ -54,7 +54,8 @@ export const resizer = (storage: Storage["Service"], replaced?: Partial<Parts>):
       Effect.gen(function* () {
         if (!needsExpansion(object)) return undefined
         const { metadata, spec, ...rest } = yield* client.get("persistentvolumes", "", object.spec.volumeName!)
-        if (spec.csi?.driver !== driver || spec.claimRef?.uid !== object.metadata.uid) return undefined
+        const isOwn = spec.csi?.driver === driver || metadata.annotations?.[provisionedBy] === driver
+        if (spec.csi === undefined || !isOwn || spec.claimRef?.uid !== object.metadata.uid) return undefined
         sync.acts()
         const claim = hasCondition(object.status, resizing) ? object : yield* sync.put(begun(object, wall_ms))
         let size = spec.capacity["storage"]!

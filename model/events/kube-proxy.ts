@@ -8,6 +8,8 @@ export interface HandledObjects {
   readonly hasListed: boolean
   readonly services: Readonly<Record<string, string>>
   readonly endpointslices: Readonly<Record<string, string>>
+  /** The zone label of its Node, if it knows one. */
+  readonly zone?: string
 }
 
 export const KubeProxyEvent = [

@@ -9,8 +9,9 @@ const RestartPolicy = Schema.Literals(["Always", "OnFailure", "Never"])
 /** What runs on a machine: ground truth, actor "container-runtime/<node>". */
 const RuntimeEvent = [
   // chart "container-runtime.sandbox", entity: the sandbox's id.
-  /** The runtime created the pod's sandbox, with the address `ip`. */
-  Schema.Struct({ type: Schema.tag("sandbox.created"), ...pod, attempt: Schema.Number, ip: Schema.String }),
+  /** The runtime created the pod's sandbox, with the address `ip`. With `isHostNetwork` that is the machine's. */
+  Schema.Struct({ type: Schema.tag("sandbox.created"), ...pod, attempt: Schema.Number, ip: Schema.String,
+    isHostNetwork: Schema.optionalKey(Schema.Boolean) }),
   /** Its network is torn down and none of its containers runs. `lost`: it was found stopped after a reboot. */
   Schema.Struct({ type: Schema.tag("sandbox.stopped"), ...pod, lost: Schema.Boolean }),
   /** The runtime removed the sandbox's record. */

@@ -6,7 +6,7 @@
  * Errors: the kernel applies the whole table or nothing. A failed sync is repeated after 30 s, or with the next change.
  * Source: pkg/proxy/iptables/proxier.go, pkg/proxy/topology.go CategorizeEndpoints, pkg/proxy/endpointslicecache.go,
  *         v1.36.
- * Deviates: The rules cover TCP over IPv4, and neither topology hints nor loadBalancerSourceRanges.
+ * Deviates: The rules cover TCP over IPv4, and not loadBalancerSourceRanges.
  */
 import { decisionChart } from "#model/decision-chart.ts"
 import type { Condition, Rule } from "#model/described.ts"
@@ -18,6 +18,7 @@ import type { Specification, Work } from "#model/specification.ts"
 
 export interface View {
   readonly node: string
+  readonly zone?: string | undefined
   readonly hasListed: boolean
   readonly services: ReadonlyArray<Objects["services"]>
   readonly slices: ReadonlyArray<Objects["endpointslices"]>
@@ -37,7 +38,7 @@ const without = (part: Flaw["part"], requires: string): Condition<View, Write> =
   requires,
   holds: (view, write) => {
     if (known.get(write)?.view !== view) {
-      known.set(write, { view, flaws: [...flawsOf(view.node, view.services, view.slices, write.rules)] })
+      known.set(write, { view, flaws: [...flawsOf(view.node, view.services, view.slices, write.rules, view.zone)] })
     }
     return known.get(write)!.flaws.every((flaw) => flaw.part !== part)
   }
@@ -76,14 +77,15 @@ const followsEndpoints: Rule<View, Write> = {
   }
 }
 
-const due = ({ hasListed, node, rules, services, slices }: View): ReadonlyArray<Work<Write>> => {
-  const detail = hasListed ? wrongRules(node, services, slices, rules) : undefined
+const due = ({ hasListed, node, rules, services, slices, zone }: View): ReadonlyArray<Work<Write>> => {
+  const detail = hasListed ? wrongRules(node, services, slices, rules, zone) : undefined
   return detail === undefined ? [] : [{ name: "sync", write: "rules.written", detail }]
 }
 
 const chart = decisionChart<View, Write>({
   view: {
     node: "The name of its node.",
+    zone: "The label topology.kubernetes.io/zone in the last version of its Node that it has observed, if any.",
     hasListed: "True once the process has listed both Services and EndpointSlices.",
     services: "The Services in the informer cache when the sync began.",
     slices: "The EndpointSlices in the informer cache when the sync began.",
@@ -108,7 +110,11 @@ const chart = decisionChart<View, Write>({
     usable: "An endpoint that is ready, or both serving and terminating.",
     verdict: `reject if the port has no usable endpoint on any node. Otherwise backends, with the ready ones among the
       endpoints in question or, if there is none, with those that are serving and terminating. drop if that leaves
-      none.`
+      none. In the verdict for all endpoints, only the preferred ones count as ready.`,
+    preferred: `The first of these that applies:
+      - The ready endpoints with node in hints.forNodes, if there is one and every ready endpoint has forNodes.
+      - The ready endpoints with zone in hints.forZones, if there is one and every ready endpoint has forZones.
+      - All ready endpoints.`
   },
   states: {
     proxying: {

@@ -3,7 +3,7 @@
  * Kubernetes does not define which of two conflicting slices is right about an address.
  *
  * Source: kubernetes.io "Virtual IPs and Service Proxies" (traffic policies, "Traffic to terminating endpoints"),
- * "Service Internal Traffic Policy", "EndpointSlices" (conditions, duplicates); KEP-1669;
+ * "Service Internal Traffic Policy", "EndpointSlices" (conditions, duplicates); KEP-1669; KEP-3015;
  * "Create an External Load Balancer" (preserving the client source IP: health checks).
  */
 import type { Objects } from "#model/kinds.ts"
@@ -18,6 +18,9 @@ interface Entry {
   readonly ready: boolean
   readonly terminating: boolean
   readonly serving: boolean
+  /** Whether its hints name the node, and the node's zone. Undefined if it has no hints of that kind. */
+  readonly isForNode: boolean | undefined
+  readonly isForZone: boolean | undefined
 }
 /** Maps "<ip>:<port>" to the endpoint's state in each slice that lists it. */
 type Addresses = ReadonlyMap<string, ReadonlyArray<Entry>>
@@ -32,13 +35,17 @@ const belongsTo = ({ metadata }: Service, { addressType, metadata: { labels = {}
   addressType === "IPv4" && namespace === metadata.namespace && labels["kubernetes.io/service-name"] === metadata.name
   && labels["service.kubernetes.io/headless"] === undefined
 
-const addressesOf = (node: string, slices: ReadonlyArray<Slice>, { name = "" }: Port): Addresses => {
+const hintsName = (wanted: string | undefined, hints?: ReadonlyArray<{ readonly name: string }>): boolean | undefined =>
+  hints === undefined || hints.length === 0 ? undefined : hints.some(({ name }) => name === wanted)
+
+const addressesOf = (node: string, slices: ReadonlyArray<Slice>, { name = "" }: Port, zone?: string): Addresses => {
   const found = new Map<string, ReadonlyArray<Entry>>()
   for (const { endpoints, ports } of slices) {
     const port = ports?.find((one) => one.name === name && (one.protocol ?? "TCP") === "TCP")?.port
-    for (const { addresses, conditions, nodeName } of port === undefined ? [] : endpoints ?? []) {
+    for (const { addresses, conditions, hints, nodeName } of port === undefined ? [] : endpoints ?? []) {
       const entry = { isLocal: nodeName === node, ready: conditions?.ready !== false,
-        terminating: conditions?.terminating === true, serving: conditions?.serving !== false }
+        terminating: conditions?.terminating === true, serving: conditions?.serving !== false,
+        isForNode: hintsName(node, hints?.forNodes), isForZone: hintsName(zone, hints?.forZones) }
       const address = `${addresses[0]!}:${port}`
       found.set(address, [...found.get(address) ?? [], entry])
     }
@@ -66,6 +73,18 @@ const isSetOf = (chosen: ReadonlySet<string>, addresses: Addresses, condition: C
   [...chosen].every((address) => addresses.get(address)?.some(condition) === true)
   && [...addresses].every(([address, entries]) => chosen.has(address) || !entries.every(condition))
 
+/** The ready endpoints that the hints leave. If slices disagree about an address, several choices can be right. */
+function* preferredIn(addresses: Addresses): Generator<Condition> {
+  for (const kind of ["isForNode", "isForZone"] as const) {
+    const isPreferred: Condition = (entry) => entry.ready && entry[kind] === true
+    const lacksHints: Condition = (entry) => entry.ready && entry[kind] === undefined
+    if (!isPossible(addresses, isPreferred) || isCertain(addresses, lacksHints)) continue
+    yield isPreferred
+    if (isCertain(addresses, isPreferred) && !isPossible(addresses, lacksHints)) return
+  }
+  yield isReady
+}
+
 /** Says why the verdict is invalid; undefined if it is valid. `isLocal`: the traffic policy is Local. */
 const checkVerdict = (verdict: Verdict, addresses: Addresses, isLocal: boolean): string | undefined => {
   const within = (condition: Condition): Condition => isLocal ? (entry) => entry.isLocal && condition(entry) : condition
@@ -78,7 +97,8 @@ const checkVerdict = (verdict: Verdict, addresses: Addresses, isLocal: boolean):
         : isPossible(addresses, isUsable) ? undefined : "drops although no node has a usable endpoint"
     case "backends": {
       const chosen = new Set(verdict.backends.map(({ ip, port }) => `${ip}:${port}`))
-      const isAllReady = isSetOf(chosen, addresses, within(isReady))
+      const choices = isLocal ? [within(isReady)] : [...preferredIn(addresses)]
+      const isAllReady = choices.some((condition) => isSetOf(chosen, addresses, condition))
       const isFallback = !isCertain(addresses, within(isReady))
         && isSetOf(chosen, addresses, within(isServingTerminating))
       return chosen.size > 0 && (isAllReady || isFallback) ? undefined : `sends to ${[...chosen].join(", ")}`
@@ -117,7 +137,8 @@ function* flawsOfRule(rule: ServiceRule, { spec }: Service, port: Port, addresse
 }
 
 export function* flawsOf(
-  node: string, services: ReadonlyArray<Service>, slices: ReadonlyArray<Slice>, rules: ReadonlyArray<ServiceRule>
+  node: string, services: ReadonlyArray<Service>, slices: ReadonlyArray<Slice>, rules: ReadonlyArray<ServiceRule>,
+  zone?: string
 ): Generator<Flaw> {
   const unmatched = new Map(rules.map((rule) => [rule.service, rule]))
   for (const service of services) {
@@ -129,7 +150,7 @@ export function* flawsOf(
       const rule = unmatched.get(name)
       unmatched.delete(name)
       if (rule === undefined) yield { part: "missing", detail: `there is no rule for ${name}` }
-      else yield* flawsOfRule(rule, service, port, addressesOf(node, serviceSlices, port))
+      else yield* flawsOfRule(rule, service, port, addressesOf(node, serviceSlices, port, zone))
     }
   }
   for (const name of unmatched.keys()) {
@@ -139,9 +160,10 @@ export function* flawsOf(
 
 /** Says what is wrong with a node's rules, given the objects in its informer caches; undefined if nothing is. */
 export const wrongRules = (
-  node: string, services: ReadonlyArray<Service>, slices: ReadonlyArray<Slice>, rules: ReadonlyArray<ServiceRule>
+  node: string, services: ReadonlyArray<Service>, slices: ReadonlyArray<Slice>, rules: ReadonlyArray<ServiceRule>,
+  zone?: string
 ): string | undefined => {
-  const [first] = flawsOf(node, services, slices, rules)
+  const [first] = flawsOf(node, services, slices, rules, zone)
   return first?.detail
 }
 

@@ -86,6 +86,16 @@ const requests = new Remembered((spec): Amounts => {
 })
 export const requestsOf = (spec: PodSpec): Amounts => requests.of(spec)
 
+export const hasPodLevelRequests = ({ resources }: PodSpec): boolean =>
+  resources?.requests !== undefined && Object.keys(resources.requests).length > 0
+
+/** Like `requestsOf` for one resource, but undefined if nothing in the pod requests it. */
+export const statedRequestOf = (spec: PodSpec, resource: string): number | undefined => {
+  const all = [spec, ...spec.containers, ...spec.initContainers ?? []].map(({ resources }) => resources?.requests)
+  const isStated = [...all, spec.overhead].some((given) => given?.[resource] !== undefined)
+  return isStated ? requestsOf(spec)[resource] : undefined
+}
+
 export interface Scored {
   readonly cpu: number
   readonly memory: number
@@ -112,13 +122,8 @@ export const scoredRequestsOf = (spec: PodSpec): Scored => scored.of(spec)
  * nothing in the pod requests. Source: CalculateResource in pkg/scheduler/framework/types.go, v1.36.
  */
 export const placedRequestsOf = (spec: PodSpec): Scored => {
-  const ofPod = spec.resources?.requests
-  if (ofPod === undefined || Object.keys(ofPod).length === 0) return scored.of(spec)
-  const ofContainers = [...spec.containers, ...spec.initContainers ?? []].map(({ resources }) => resources?.requests)
-  const amountOf = (resource: keyof Scored): number => {
-    const isRequested = [ofPod, spec.overhead, ...ofContainers].some((given) => given?.[resource] !== undefined)
-    return isRequested ? requests.of(spec)[resource]! : scored.of(spec)[resource]
-  }
+  if (!hasPodLevelRequests(spec)) return scored.of(spec)
+  const amountOf = (resource: keyof Scored): number => statedRequestOf(spec, resource) ?? scored.of(spec)[resource]
   return { cpu: amountOf("cpu"), memory: amountOf("memory") }
 }
 

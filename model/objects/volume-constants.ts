@@ -22,6 +22,8 @@ export const outOfService = "node.kubernetes.io/out-of-service"
 export const noProvisioner = "kubernetes.io/no-provisioner"
 /** The only CSI driver of the simulated cluster. */
 export const driver = "csi.plimsoll.test"
+/** The annotation of a StorageClass that names the provisioner whose place the simulated driver has taken. */
+export const replacedProvisioner = "plimsoll.test/replaced-provisioner"
 /** The StorageClass parameter that confines a volume to its first consumer's zone. */
 export const inOneZone = "in-one-zone"
 /** The value of `inOneZone` for volumes that record their zone only in a label, as in-tree plugins did. */

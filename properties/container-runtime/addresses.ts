@@ -17,7 +17,7 @@ export const takesTheLowest = simulatorOnly(always("container-runtime.lowest-fre
       // All network namespaces are lost; the runtime reports that only after it restarts.
       if (memoryLost.includes(event.type)) used.delete(machine)
       else if (event.type === "sandbox.stopped") used.get(machine)?.delete(entity)
-      else if (event.type === "sandbox.created") {
+      else if (event.type === "sandbox.created" && event.isHostNetwork !== true) {
         const here = used.get(machine) ?? new Map<string, string>()
         used.set(machine, here)
         const taken = new Set(here.values())

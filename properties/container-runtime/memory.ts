@@ -7,6 +7,7 @@
 import type { Pod } from "#model/objects/pod.ts"
 import { containerNamed } from "#model/objects/pod/roles.ts"
 import { quantity } from "#model/objects/quantity.ts"
+import { requestsOf } from "#model/objects/requests.ts"
 import { clockSkew } from "#properties/framework/exemptions.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
 import { memoryCapacity, clockTolerance_ms } from "#properties/kubelet/facts.ts"
@@ -70,7 +71,9 @@ const adjustment = ({ spec, status: { qosClass } }: Pod, name: string, capacity_
   if (qosClass === "Guaranteed" || spec.priorityClassName === "system-node-critical") return -997
   if (qosClass === "BestEffort") return 1000
   const { memory = "0" } = containerNamed(spec, name)?.resources.requests ?? {}
-  return Math.min(999, Math.max(3, 1000 - Math.floor(1000 * quantity(memory) / capacity_bytes)))
+  const unclaimed = requestsOf(spec)["memory"]! - requestsOf({ ...spec, resources: {} })["memory"]!
+  const request = quantity(memory) + unclaimed / [...spec.containers, ...spec.initContainers ?? []].length
+  return Math.min(999, Math.max(3, 1000 - Math.floor(1000 * request / capacity_bytes)))
 }
 
 /** Checked a moment after the kill, when the exits that happened at the same time have been reported. */

@@ -63,16 +63,17 @@ const explainsTable = ({ obligation }: Finding, history: History, node: string, 
   if (affected.size === 0) return false
   const rules = table.rules.filter(({ service }) => !affected.has(serviceOfRule(service)))
   const isOther = (service: Service): boolean => !affected.has(keyOf(service))
+  const observed = observedAt(history, `kube-proxy/${node}`, table.began)
 
   if (obligation !== undefined) {
     const { endpointslices, services } = history.now
-    const flaw = wrongRules(node, services.all().filter(isOther), endpointslices.all(), rules)
+    const flaw = wrongRules(node, services.all().filter(isOther), endpointslices.all(), rules, observed.zone)
     return flaw === undefined || !isLateForAll(obligation, history)
   }
-  const { services, slices } = observedAt(history, `kube-proxy/${node}`, table.began)
+  const { services, slices, zone } = observed
   const others = services.filter(isOther)
   const checks = table.checks.filter(({ service }) => !affected.has(service))
-  return (wrongRules(node, others, slices, rules) ?? wrongChecks(node, others, slices, checks)) === undefined
+  return (wrongRules(node, others, slices, rules, zone) ?? wrongChecks(node, others, slices, checks)) === undefined
 }
 
 const cause = (finding: Finding, history: History): boolean => {

@@ -5,12 +5,16 @@ import type { Line } from "#model/events.ts"
 import type { HandledObjects } from "#model/events/kube-proxy.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { specification, type View, type Write } from "#model/kube-proxy/decision.ts"
+import { wrongRules } from "#model/kube-proxy/valid-rules.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { minSyncPeriod_ms, syncPeriod_ms } from "#model/limits/kube-proxy.ts"
+import type { Node } from "#model/objects/node.ts"
 import type { ServiceRule } from "#model/objects/service-rule.ts"
+import { zoneLabel } from "#model/objects/taints.ts"
 import { machineOf } from "#properties/framework/faults.ts"
-import type { History } from "#properties/framework/history.ts"
+import { committed, type History } from "#properties/framework/history.ts"
 import { slow } from "#properties/framework/history/bounds.ts"
+import type { Stored } from "#properties/framework/history/store.ts"
 import { latestOf, type View as Versions } from "#properties/framework/history/versioned.ts"
 import type { Decision } from "#properties/framework/specification/component.ts"
 import { nodeComponent, type NodeObserver } from "#properties/framework/specification/node-component.ts"
@@ -32,16 +36,38 @@ interface Proxy {
 const writtenVersions = <T>(objects: Pick<Versions<T>, "written">, handled: HandledObjects["services"]): Array<T> =>
   Object.entries(handled).flatMap(([uid, version]) => objects.written(uid, Number(version))?.object ?? [])
 
+const zoneOf = (node: Node | undefined): string | undefined => node?.metadata.labels?.[zoneLabel]
+
+/**
+ * The zone of the Node in this store. A process keeps the last zone that it saw of a deleted Node, and may have seen
+ * none. Then the result is one of those with which the rules are right.
+ */
+const zoneIn = (nodes: Stored["nodes"], view: View, rules: View["rules"]): string | undefined => {
+  const node = nodes.named(view.node)
+  if (node !== undefined) return zoneOf(node)
+  const former = new Set(Array.from(nodes.history(view.node), ({ object }) => zoneOf(object)))
+  return [...former].find((zone) => wrongRules(view.node, view.services, view.slices, rules, zone) === undefined)
+}
+
+/** The machine whose Node the commit gives another zone. */
+const movedAt = (line: Line): ReadonlyArray<string> => {
+  const change = committed(line, "nodes")
+  if (change === undefined) return []
+  const isSame = change.type === "object.updated" && zoneOf(change.previous) === zoneOf(change.object)
+  return isSame ? [] : [change.object.metadata.name]
+}
+
 /** What the process had observed when its sync began. */
 export const observedAt = (
   history: History,
   actor: string,
   began: Line | undefined
-): Pick<View, "hasListed" | "services" | "slices"> => {
+): Pick<View, "hasListed" | "services" | "slices" | "zone"> => {
   const handled = began?.event.type === "proxier.syncBegan" ? began.event.handled : undefined
   if (handled !== undefined) {
     return {
       hasListed: handled.hasListed,
+      zone: handled.zone,
       services: writtenVersions(history.now.services, handled.services),
       slices: writtenVersions(history.now.endpointslices, handled.endpointslices)
     }
@@ -65,13 +91,16 @@ const observer = (history: History): NodeObserver<View, Write> => {
   const decisionAt = ({ actor, clock_ms, entity: node, event }: Line): Decision<View, Write> | undefined => {
     if (event.type !== "proxier.synced") return undefined
     const { began, isUnlimited = true, limitedClock_ms } = proxies.get(node) ?? {}
-    const view: View = {
+    const observed: View = {
       node,
       ...observedAt(history, actor, began),
       rules: tables.get(node) ?? [],
       sinceLastSync_ms:
         isUnlimited || limitedClock_ms === undefined ? undefined : clock_ms - limitedClock_ms + clockGrain_ms
     }
+    const revision = history.informers.revision(actor, "nodes", began?.seq)
+    const view =
+      revision === 0 ? observed : { ...observed, zone: zoneIn(history.at(revision).nodes, observed, event.rules) }
     const write: Write = { type: "rules.written", rules: event.rules, checks: event.checks ?? [] }
     return { write, subject: subjectOf(node), isExact: true, someView: (allows) => allows(view) }
   }
@@ -93,7 +122,7 @@ const observer = (history: History): NodeObserver<View, Write> => {
     decisionAt,
     subjectsAt: (line) => {
       const { entity, event } = line
-      if ("object" in event) return (reads as ReadonlyArray<string>).includes(event.resource) ? "all" : []
+      if ("object" in event) return (reads as ReadonlyArray<string>).includes(event.resource) ? "all" : movedAt(line)
       if (event.type.startsWith("proxier.")) {
         if (proxies.has(entity)) noteSync(proxies.get(entity)!, line)
         return event.type === "proxier.synced" ? [entity] : []
@@ -107,13 +136,11 @@ const observer = (history: History): NodeObserver<View, Write> => {
     },
     isWaiting: () => true,
     subjectOf: (_, machine) => (proxies.has(machine) ? subjectOf(machine) : undefined),
-    viewOf: ({ endpointslices, services }, { metadata: { name } }) => ({
-      node: name,
-      hasListed: true,
-      services: services.all(),
-      slices: endpointslices.all(),
-      rules: tables.get(name) ?? []
-    }),
+    viewOf: ({ endpointslices, nodes, services }, { metadata: { name } }) => {
+      const rules = tables.get(name) ?? []
+      const view = { node: name, hasListed: true, services: services.all(), slices: endpointslices.all(), rules }
+      return { ...view, zone: zoneIn(nodes, view, rules) }
+    },
     waits: ({ metadata }) => [
       { exemption: retryBackoff, until_ms: (proxies.get(metadata.name)?.failed_ms ?? -Infinity) + slow(syncPeriod_ms) }
     ]
@@ -125,7 +152,8 @@ export const kubeProxy = nodeComponent<View, Write>({
   process: "kube-proxy",
   machineOf: ({ metadata }) => metadata.name,
   of: "nodes",
-  reads,
+  reads: [...reads, "nodes"],
+  optional: ["nodes"],
   events: [
     "proxier.syncBegan",
     "proxier.synced",

@@ -8,6 +8,7 @@ import { wrongChecks, wrongRules } from "#model/kube-proxy/valid-rules.ts"
 import type { ServiceRule, Verdict } from "#model/objects/service-rule.ts"
 
 const node = "n1"
+const zone = "z1"
 const service = (spec: object, labels: object = {}): Service => ({
   apiVersion: "v1", kind: "Service", status: {},
   metadata: { name: "web", namespace: "default", uid: "s", resourceVersion: "1", creationTimestamp: "", labels },
@@ -28,7 +29,7 @@ const written = (of: Service, slices: ReadonlyArray<Slice>): ReadonlyArray<Servi
   const known = new EndpointSlices(node)
   for (const one of slices) known.update(undefined, one)
   known.checkout()
-  return rulesOf("default/web", portsOf(of), known.endpointsOf("default/web"))
+  return rulesOf("default/web", portsOf(of), known.endpointsOf("default/web"), { node, zone })
 }
 const to = (...ips: ReadonlyArray<string>): Verdict =>
   ({ type: "backends", backends: ips.map((ip) => ({ ip, port: 8080 })) })
@@ -70,9 +71,36 @@ describe("the rules of a Service's port", () => {
   })
 })
 
+describe("hints", () => {
+  const hinted = (ip: string, forZone?: string, forNode?: string, conditions = {}): object => ({
+    ...endpoint(ip, "n2", conditions),
+    hints: { forZones: forZone ? [{ name: forZone }] : [], forNodes: forNode ? [{ name: forNode }] : [] }
+  })
+  it.each([
+    ["keep traffic in the zone", [hinted("a", zone), hinted("b", "z2")], to("a")],
+    ["prefer the node to the zone", [hinted("a", zone, "n2"), hinted("b", "z2", node)], to("b")],
+    ["fall back to the zone", [hinted("a", zone, "n2"), hinted("b", "z2", "n3")], to("a")],
+    ["are not needed by an unready one", [hinted("a", zone), hinted("b", "z2"), hinted("c", "", "", terminating)],
+      to("a")],
+    ["are ignored if none names the zone", [hinted("a", "z2"), hinted("b", "z3")], to("a", "b")],
+    ["are ignored if a ready endpoint has none", [hinted("a", zone), hinted("b")], to("a", "b")],
+    ["are ignored if no endpoint is ready", [hinted("a", zone, "", terminating), hinted("b", "z2", "", terminating)],
+      to("a", "b")]
+  ])("%s", (_name, endpoints, expected) => {
+    const [of, all] = [service({}), [slice("x", endpoints)]]
+    const [rule] = written(of, all) as readonly [ServiceRule]
+    expect(rule.internal).toEqual(expected)
+    const isValid = (internal: Verdict) => wrongRules(node, [of], all, [{ ...rule, internal }], zone) === undefined
+    expect([to("a"), to("b"), to("a", "b")].filter(isValid)).toEqual([expected])
+  })
+})
+
+const anyHints = fc.record({
+  forZones: fc.subarray([{ name: zone }, { name: "z2" }]), forNodes: fc.subarray([{ name: node }, { name: "n2" }])
+})
 const anyEndpoint = fc.tuple(fc.constantFrom("a", "b", "c"), fc.constantFrom(node, "n2"), fc.record({
   ready: fc.boolean(), serving: fc.boolean(), terminating: fc.boolean()
-}, { requiredKeys: [] })).map(([ip, on, conditions]) => endpoint(ip, on, conditions))
+}, { requiredKeys: [] }), anyHints).map(([ip, on, conditions, hints]) => ({ ...endpoint(ip, on, conditions), hints }))
 const ports = fc.subarray([
   { name: "http", port: 8080, protocol: "TCP" }, { name: "admin", port: 9090, protocol: "TCP" },
   { name: "dns", port: 53, protocol: "UDP" }
@@ -90,7 +118,7 @@ const services = fc.record({
 describe("kube-proxy and the model", () => {
   it("agree on any Service with any slices", () => {
     fc.assert(fc.property(services, slices, (of, all) => {
-      expect(wrongRules(node, [of], all, written(of, all))).toBeUndefined()
+      expect(wrongRules(node, [of], all, written(of, all), zone)).toBeUndefined()
     }), { numRuns: 2_000, seed: 1 })
   })
   it("disagree on a missing or extra backend, a wrong verdict, and a rule without a Service", () => {

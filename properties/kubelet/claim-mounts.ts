@@ -22,6 +22,7 @@ import { prompt_ms } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { attachmentOf } from "#properties/storage/attachment-of.ts"
+import { skipsAttachment } from "#properties/storage/attachments.ts"
 
 type Declared = NonNullable<Pod["spec"]["volumes"]>[number]
 
@@ -100,8 +101,9 @@ class MountObserver {
       name: declared.name,
       isBound: claim.status.phase === "Bound",
       isAbandoned: isAbandoned(this.#history, pod, claim),
-      // Deviates: Every CSI volume counts as attachable, because the simulated driver needs attachments.
-      isAttachable: persistentVolume === undefined || persistentVolume.spec.csi !== undefined,
+      isAttachable:
+        persistentVolume === undefined ||
+        (persistentVolume.spec.csi !== undefined && !skipsAttachment(now, persistentVolume)),
       isReportedInUse: nodes.some(({ status }) => status.volumesInUse?.includes(uniqueName)),
       isAttached: isListed && attachment?.status.attached === true && !hasDeletionTimestamp(attachment),
       isMounted: this.#mounts.has(`${pod.metadata.uid} ${declared.name}`)

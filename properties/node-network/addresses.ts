@@ -30,7 +30,7 @@ export const addresses = always("node-network.pod-ip-unique", "no two pods have 
         for (const [ip, holder] of holders) if (holder.sandbox === entity) holders.delete(ip)
         return undefined
       }
-      if (event.type !== "sandbox.created") return undefined
+      if (event.type !== "sandbox.created" || event.isHostNetwork === true) return undefined
       const before = holders.get(event.ip)
       holders.set(event.ip, { sandbox: entity, node })
       if (before === undefined) return satisfied

@@ -111,10 +111,11 @@ class Addressed {
  * of the Service.
  */
 const forgetMissing = (sessions: Map<string, Session>, rules: ReadonlyArray<ServiceRule>): void => {
-  for (const [key, { ip, port }] of sessions) {
+  for (const [key, { ip, port, via }] of sessions) {
     const rule = rules.find(({ service }) => key.startsWith(`${service} `))
-    const isBackend = [rule?.internal, rule?.external, rule?.externalFromHere].some((verdict) =>
-      verdict?.type === "backends" && verdict.backends.some((one) => one.ip === ip && one.port === port))
+    const external = via === "nodePort true" ? rule?.externalFromHere : rule?.external
+    const verdict = via.startsWith("clusterIP") ? rule?.internal : external
+    const isBackend = verdict?.type === "backends" && verdict.backends.some((one) => one.ip === ip && one.port === port)
     if (!isBackend) sessions.delete(key)
   }
 }

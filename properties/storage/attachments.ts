@@ -7,6 +7,7 @@ import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-v
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { quantity } from "#model/objects/quantity.ts"
+import type { Driver } from "#model/objects/stored/storage.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { claimsOf, driver, managedByController } from "#model/objects/volume-constants.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
@@ -110,13 +111,24 @@ export const namesUnusableVolume = ({ now }: Pick<History, "now">, claim: Claim)
     : holder.name !== name || holder.namespace !== namespace || (holder.uid ?? uid) !== uid
 }
 
+const requiresNoAttachment = (csiDriver: unknown): boolean =>
+  (csiDriver as Driver | undefined)?.spec.attachRequired === false
+
+/** True if the volume's CSIDriver has attachRequired: false. */
+export const skipsAttachment = ({ csidrivers }: History["now"], { spec: { csi } }: PersistentVolume): boolean =>
+  csi !== undefined && requiresNoAttachment(csidrivers.named(csi.driver))
+
+/** True if the volume has no CSI source, or if any version of its CSIDriver has had attachRequired: false. */
+export const mayNeedNoAttachment = ({ csidrivers }: History["now"], { spec: { csi } }: PersistentVolume): boolean =>
+  csi === undefined || [...csidrivers.history(csi.driver)].some(({ object }) => requiresNoAttachment(object))
+
 /**
  * True if no driver attaches the claim's volume: it is terminating, or it names a CSI driver that the simulated cluster
  * lacks. A recorded cluster may have any driver.
  */
 export const keepsUnattachableVolume = ({ now, requests }: History, claim: Claim): boolean => {
   const volume = now.persistentvolumes.named(claim.spec.volumeName ?? "")
-  if (volume === undefined) return false
+  if (volume === undefined || skipsAttachment(now, volume)) return false
   return hasDeletionTimestamp(volume) || (requests.hasFaults && (volume.spec.csi?.driver ?? driver) !== driver)
 }
 
@@ -138,7 +150,7 @@ export const volumesOf = ({ now }: Pick<History, "now">, { metadata, spec }: Pod
     return now.persistentvolumes.named(claim?.spec.volumeName ?? "") ?? []
   })
 /**
- * True if the pod's volume is a claim on a PersistentVolume without a CSI source, which is never attached. Any such
+ * True if the pod's volume is a claim on a PersistentVolume that may need no attachment. Any such
  * volume of the pod's lifetime counts, because a kubelet keeps a volume whose objects are deleted later.
  */
 export const isDirectory = ({ now }: Pick<History, "now">, pod: Pod, volume: NonNullable<Pod["spec"]["volumes"]>[number]
@@ -152,7 +164,7 @@ export const isDirectory = ({ now }: Pick<History, "now">, pod: Pod, volume: Non
   const claims = [...now.persistentvolumeclaims.history(key)]
   const names = new Set(claims.flatMap(({ object }) => object?.spec.volumeName ?? []))
   return [...names].flatMap((name) => [...now.persistentvolumes.history(name)])
-    .some(({ object }) => object !== undefined && !object.spec.csi && hasCoexisted(object))
+    .some(({ object }) => object !== undefined && mayNeedNoAttachment(now, object) && hasCoexisted(object))
 }
 /** The zones of the pod's volumes. Most volumes have none. */
 export const zonesOf = (history: Pick<History, "now">, pod: Pod): ReadonlyArray<string> =>

@@ -11,13 +11,11 @@ import type { Base } from "#impl/api-server/base.ts"
 import { ApiFailed, internalError, invalid, modified } from "#impl/api-server/status.ts"
 import type { Decision } from "#impl/api-server/storage.ts"
 import type { ApiObject } from "#model/kinds.ts"
+import { nodePort_max, nodePort_min } from "#model/limits/node-network.ts"
 import { invalidValue } from "#model/objects/causes.ts"
 import type { ObjectMeta } from "#model/objects/metadata.ts"
 import { timeOf } from "#model/objects/time.ts"
 
-/** --service-node-port-range. */
-const nodePort_min = 30_000
-const nodePort_max = 32_767
 /**
  * The size of the lower band, which is preferably left for requested ports. Source: calculateRangeOffset: 2,768 / 32.
  */

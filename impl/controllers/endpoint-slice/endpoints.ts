@@ -67,6 +67,21 @@ const endpointOf = (service: Service, pod: Pod, node: Node | undefined, family: 
   }
 }
 
+const hintsEnabled = ({ metadata: { annotations = {} } }: Service): boolean => /^[Aa]uto$/.test(
+  annotations["service.kubernetes.io/topology-aware-hints"] ?? annotations["service.kubernetes.io/topology-mode"] ?? "")
+
+/** Source: preferCloseHeuristic in trafficdist/trafficdist.go, v1.36. */
+const withHints = (service: Service, endpoint: Endpoint): Endpoint => {
+  const { trafficDistribution } = service.spec
+  if (trafficDistribution === undefined || hintsEnabled(service) || !endpoint.conditions.ready) return endpoint
+  const hints: Record<string, ReadonlyArray<{ readonly name: string }>> = {}
+  if (endpoint.zone !== undefined) hints["forZones"] = [{ name: endpoint.zone }]
+  if (endpoint.nodeName !== undefined && trafficDistribution === "PreferSameNode") {
+    hints["forNodes"] = [{ name: endpoint.nodeName }]
+  }
+  return Object.keys(hints).length === 0 ? endpoint : { ...endpoint, hints }
+}
+
 /** Groups the endpoints by ports. `podsWithoutNode` lists the pods that were skipped because their Node is unknown. */
 export const groupsOf = (
   service: Service, pods: Iterable<Pod>, nodeOf?: (name: string) => Node | undefined
@@ -85,7 +100,7 @@ export const groupsOf = (
       podsWithoutNode.push(pod)
       continue
     }
-    const endpoint = endpointOf(service, pod, node, family)
+    const endpoint = withHints(service, endpointOf(service, pod, node, family))
     if (endpoint.addresses.length > 0) group.endpoints.set(identityOf(endpoint), endpoint)
   }
   return { groups, podsWithoutNode }

@@ -1,7 +1,6 @@
 /**
  * The number of replicas that one metric recommends.
  * Source: pkg/controller/podautoscaler/replica_calculator.go, metrics/utilization.go, v1.36.
- * Deviates: A HorizontalPodAutoscaler's utilization ignores pod-level resource requests.
  */
 import type { PodMetrics } from "#impl/ports/metrics.ts"
 import type { MeasuredMetric } from "#model/events/controllers/horizontal-pod-autoscaler.ts"
@@ -10,6 +9,7 @@ import type { HorizontalPodAutoscaler, MetricSpec, MetricStatus } from "#model/o
 import type { Pod } from "#model/objects/pod.ts"
 import { lastingOf } from "#model/objects/pod/roles.ts"
 import { amount, canonical, quantity } from "#model/objects/quantity.ts"
+import { hasPodLevelRequests, statedRequestOf } from "#model/objects/requests.ts"
 import { millisOf } from "#model/objects/time.ts"
 
 export interface Observed {
@@ -53,6 +53,9 @@ const grouped = ({ container, name }: Source, { pods, samples, wall_ms }: Observ
 
 /** The pod's request, or an error message. */
 const requestOf = ({ container, name }: Source, { metadata, spec }: Pod): number | string => {
+  if (container === undefined && hasPodLevelRequests(spec)) {
+    return statedRequestOf(spec, name) ?? `missing pod-level request for ${name} in Pod ${metadata.name}`
+  }
   const counted = lastingOf(spec).filter((one) => container === undefined || one.name === container)
   if (counted.length === 0) return `container ${container} not found in Pod ${metadata.name}`
   const lacking = counted.find(({ resources }) => resources?.requests?.[name] === undefined)

@@ -12,6 +12,7 @@ import type { Fabric, Route } from "#impl/sim/node-network/fabric.ts"
 import type { Connection, Namespace, NetworkNode, Server } from "#impl/sim/node-network/node.ts"
 import type { EventOf } from "#model/events.ts"
 import * as limits from "#model/limits/hardware.ts"
+import { nodePort_max, nodePort_min } from "#model/limits/node-network.ts"
 import { anyPort } from "#model/objects/programs.ts"
 
 type State = "sent" | "routed" | "arrived" | "answered" | "refused" | "reset" | "timedOut"
@@ -117,7 +118,7 @@ export class Exchange implements Connection {
     const { port, to } = this.#request
     const client = this.#client
     if (this.#backend !== undefined) return this.#sendToBackend(this.#backend)
-    if (isLoopback(to)) return this.#arrive(client, this.#namespace, port)
+    if (isLoopback(to)) return this.#arrive(client, this.#namespace ?? client.at(client.ip, port), port)
     const rule = client.rules.ofClusterIP(to, port)
     if (rule !== undefined) return this.#applyRule(client, rule, rule.internal, "clusterIP")
     const balancer = this.#fabric.world.cloud.serving.get(to)
@@ -148,6 +149,11 @@ export class Exchange implements Connection {
     const rule = node.rules.ofNodePort(port)
     const server = rule === undefined ? node.serverAt(port) : undefined
     if (server !== undefined) return this.#deliverToHostServer(server, port)
+    // A pod with hostNetwork may listen on every port, but must not answer in place of a missing rule or kube-proxy.
+    const isProbe = node === this.#client && this.#request.service === undefined
+    const isForProxy = !isProbe && port >= nodePort_min && port <= nodePort_max
+    const target = rule === undefined && !isForProxy ? node.at(node.ip, port) : undefined
+    if (target !== undefined) return this.#arrive(node, target, port)
     if (rule === undefined) return this.#refused(node, "machine")
     this.#applyRule(node, rule, node === this.#client ? rule.externalFromHere : rule.external, "nodePort")
   }
@@ -190,18 +196,18 @@ export class Exchange implements Connection {
     const routeToRelay = this.#routeToRelay()
     const last = routeToRelay.at(-1)!
     // Local pods take precedence: if the Node was re-created, its podCIDR may have been assigned to another node.
-    const targetNode = last.at(backend.ip) === undefined ? this.#fabric.homeOf(backend.ip) : last
+    const targetNode = last.at(backend.ip, backend.port) === undefined ? this.#fabric.homeOf(backend.ip) : last
     // No pod has that IP now, so the packet is lost.
     if (targetNode === undefined) return
     this.#route = last === targetNode ? routeToRelay : [...routeToRelay, targetNode]
-    this.#carry(this.#route, () => this.#arrive(targetNode, targetNode.at(backend.ip), backend.port))
+    this.#carry(this.#route, () => this.#arrive(targetNode, targetNode.at(backend.ip, backend.port), backend.port))
   }
 
   #arrive(targetNode: NetworkNode, namespace: Namespace | undefined, port: number): void {
     if (this.#isAccepted) return
     const listener = namespace?.listeners.get(port) ?? namespace?.listeners.get(anyPort)
-    // A released pod IP does not respond; the node's loopback address does.
-    if (namespace === undefined && !isLoopback(this.#request.to)) return
+    // A released pod IP does not respond; the node's own addresses do.
+    if (namespace === undefined && !isLoopback(this.#request.to) && this.#backend?.ip !== targetNode.ip) return
     if (namespace !== undefined && this.#isDenied(targetNode, namespace, port)) return
     if (namespace === undefined || listener?.accepts() !== true) return this.#refused(targetNode, "machine")
     this.#retransmission?.cancel()

@@ -42,9 +42,9 @@ export class Fabric {
   node(ip: string): NetworkNode | undefined {
     return this.#nodes.get(ip)
   }
-  /** The node that has a pod with this IP, if any. */
+  /** The node that has this IP, or a pod with it. */
   homeOf(ip: string): NetworkNode | undefined {
-    return this.#pods.get(ip)?.at(-1)
+    return this.#pods.get(ip)?.at(-1) ?? this.#nodes.get(ip)
   }
   settle(ip: string, node: NetworkNode): void {
     this.#pods.set(ip, [...this.#others(ip, node), node])

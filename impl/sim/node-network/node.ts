@@ -43,6 +43,8 @@ export interface NetworkNode {
   readonly ip: string
   readonly rules: Rules
   readonly boots: number
-  at(ip: string): Namespace | undefined
+  /** The sandbox with this address. Among those that share the machine's address, the port decides. */
+  at(ip: string, port: number): Namespace | undefined
+  ofPod(uid: string, ip: string): Namespace | undefined
   serverAt(port: number): Server | undefined
 }

@@ -20,9 +20,14 @@ interface Caller {
 const denialText = ({ direction, policies }: Denial, what: string): string =>
   `NetworkPolicy ${policies.join(", ")} allows no ${direction.toLowerCase()} to ${what}`
 
-const whyUnreached = ({ fabric, node, sandbox }: Caller, { ip, port }: Backend, need: Need): string | undefined => {
+const whyUnreached = (
+  { fabric, node, sandbox }: Caller,
+  { ip, port }: Backend,
+  need: Need,
+  podUid?: string
+): string | undefined => {
   const home = fabric.homeOf(ip)
-  const target = home?.at(ip)
+  const target = podUid === undefined ? home?.at(ip, port) : home?.ofPod(podUid, ip)
   if (home === undefined || target === undefined || !fabric.connects(node, home)) return "a pod is unreachable"
   const denial = fabric.filter.denial(sandbox, target, port)
   if (denial !== undefined) return denialText(denial, `port ${port}`)
@@ -59,10 +64,10 @@ const whyNoQuorum = (caller: Caller, pod: Pod, key: string | undefined, need: Ne
   const reasons = pods
     .filter((peer) => peer !== pod)
     .map(({ metadata, status: { podIP: ip = "" } }) => {
-      if (caller.fabric.homeOf(ip)?.at(ip)?.podUid !== metadata.uid) return "a pod is not running"
+      if (caller.fabric.homeOf(ip)?.ofPod(metadata.uid, ip) === undefined) return "a pod is not running"
       if (known?.includes(ip) === false)
         return `Service ${key} does not publish a pod's address (see publishNotReadyAddresses)`
-      return whyUnreached(caller, { ip, port: need.port ?? anyPort }, need)
+      return whyUnreached(caller, { ip, port: need.port ?? anyPort }, need, metadata.uid)
     })
   const reached = 1 + reasons.filter((reason) => reason === undefined).length
   if (2 * reached > size) return undefined

@@ -24,6 +24,7 @@ export interface Attachment {
 }
 export interface View {
   readonly volume: PersistentVolume
+  readonly isAttachRequired?: boolean
   readonly isBound: boolean
   readonly usedOn: ReadonlyArray<string>
   readonly attachments: ReadonlyArray<Attachment>
@@ -38,7 +39,8 @@ export interface Write {
 const nodeOf = ({ nodes }: View, name: string): Node | undefined => nodes.find(({ metadata }) => metadata.name === name)
 const attachmentOf = ({ attachments }: View, name: string): Attachment | undefined =>
   attachments.find(({ node }) => node === name)
-const isNeeded = ({ isBound, usedOn }: View, name: string): boolean => isBound && usedOn.includes(name)
+const isNeeded = ({ isAttachRequired = true, isBound, usedOn }: View, name: string): boolean =>
+  isAttachRequired && isBound && usedOn.includes(name)
 
 const isExclusive = ({ attachments, volume }: View, name: string): boolean =>
   !isForOneNode(volume) || attachments.every(({ node }) => node === name)
@@ -86,6 +88,7 @@ function* due(view: View): Generator<Work<Write>> {
 const chart = decisionChart<View, Write>({
   view: {
     volume: "The cached volume.",
+    isAttachRequired: "False if the cached CSIDriver of the volume has attachRequired: false. Otherwise absent.",
     isBound: "True if the cached claim with the name and uid of its claimRef is Bound, and names the volume.",
     usedOn: `The nodeName of each cached pod that uses a claim with the name of its claimRef. A pod no longer counts
       once it is Succeeded or Failed, or has a deletionTimestamp and no running container in its status.`,
@@ -109,7 +112,8 @@ const chart = decisionChart<View, Write>({
       "An attachment is not terminating, and its Node is in nodes, is not in usedOn, and has released the volume."
   },
   terms: {
-    needed: "The volume is needed on a node if isBound is true and usedOn has that node.",
+    needed:
+      "The volume is needed on a node if isBound is true, isAttachRequired is not false, and usedOn has that node.",
     released: `A Node has released the volume if its status.volumesInUse lacks kubernetes.io/csi/DRIVER^HANDLE, which is
       also the name in volumesAttached, or if it has the taint node.kubernetes.io/out-of-service.`
   },
@@ -121,6 +125,10 @@ const chart = decisionChart<View, Write>({
         "attachment.created": {
           attachesVolume: {
             isUsed,
+            isRequired: {
+              requires: "isAttachRequired is not false",
+              holds: ({ isAttachRequired }) => isAttachRequired !== false
+            },
             isExclusive: {
               requires: "the volume has the mode ReadWriteMany or ReadOnlyMany, or no attachment for another node",
               holds: (view, { node }) => isExclusive(view, node)

@@ -8,7 +8,7 @@
  *         key is then retried with a back-off.
  * Source: endpointslice/reconciler.go reconcileByAddressType, reconcileByPortMapping, finalize;
  *         endpointslice/util/{endpointslice_tracker,trigger_time_tracker}.go, v1.36; invariants 98 to 100.
- * Deviates: The rules for EndpointSlices allow any hints for a Service that asks for topology-aware routing, and any
+ * Deviates: The rules for EndpointSlices allow any hints for a Service with the annotation topology-mode, and any
  * order of filling several slices.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
@@ -21,6 +21,7 @@ import {
   portsListed,
   portsWanted
 } from "#model/controllers/endpoint-slice/endpoints.ts"
+import { differenceOfHints } from "#model/controllers/endpoint-slice/hints.ts"
 import {
   differenceFromPod,
   differenceOfLabels,
@@ -110,13 +111,6 @@ const duplicateIn = (view: View, write: Write): Difference | undefined => {
   })
 }
 
-/** Source: reconcileByAddressType and hintsEnabled in k8s.io/endpointslice, v1.36. */
-const asksForHints = ({ service: { metadata, spec } }: View): boolean => {
-  const annotation = (name: string): string | undefined => metadata.annotations?.[`service.kubernetes.io/${name}`]
-  const mode = annotation("topology-aware-hints") ?? annotation("topology-mode")
-  return spec.trafficDistribution !== undefined || mode === "Auto" || mode === "auto"
-}
-
 const content: Rule<View, Write> = {
   isOwned: comparing("the controller reference of event.slice has the uid of the Service", (view, { slice }) =>
     differenceOfOwner(view, slice)
@@ -133,13 +127,8 @@ const content: Rule<View, Write> = {
         return difference && { ...difference, cause: podOf(view, endpoint) }
       })
   ),
-  hasNoUnwantedHints: comparing(
-    `no endpoint has hints, unless the Service has a trafficDistribution, or its annotation topology-aware-hints, or
-      else topology-mode, of service.kubernetes.io is Auto or auto`,
-    (view, { slice }) => {
-      if (asksForHints(view)) return undefined
-      return inEndpoints(slice, ({ hints }, index) => differenceAt(`endpoints[${index}].hints`, hints, undefined))
-    }
+  hasHints: comparing("each endpoint has the right hints", ({ service }, { slice }) =>
+    inEndpoints(slice, (endpoint, index) => differenceOfHints(service, endpoint, index))
   ),
   addsNoDuplicate: comparing(
     "no endpoint occurs twice in event.slice, and no other own slice has the same endpoint as one that it adds",

@@ -16,6 +16,7 @@ import {
   selects,
   serviceKeyOf
 } from "#model/controllers/endpoint-slice/endpoints.ts"
+import { differenceOfHints, hintsWanted } from "#model/controllers/endpoint-slice/hints.ts"
 import type { Words } from "#model/decision-chart.ts"
 import { type Difference, differenceAt, differenceText, valueText } from "#model/difference.ts"
 import { keyOf } from "#model/kinds.ts"
@@ -59,6 +60,7 @@ export const words: Words<View, Write> = {
       - A slice that is no placeholder has another controller, or lacks the Service's labels.
       - A listable pod has no endpoint, or a pod has two.
       - An endpoint does not describe a pod, or its slice lacks the pod's ports.
+      - An endpoint lacks the right hints.
 
       A Node's change makes nothing due. An endpoint that is not serving may stay after its pod has Succeeded or Failed,
       as long as the pod has that address and no deletionTimestamp.`
@@ -77,6 +79,11 @@ export const words: Words<View, Write> = {
       - conditions.serving says whether the pod's condition Ready is True.
       - conditions.terminating says whether the pod has a deletionTimestamp.
       - conditions.ready is true if it is serving and not terminating, or if the Service has publishNotReadyAddresses.`,
+    "the right hints": `Any, if the Service's annotation topology-aware-hints, or else topology-mode, of
+      service.kubernetes.io is Auto or auto. Otherwise none, unless it has a trafficDistribution. With one:
+      - A ready endpoint has its own zone as the only one of forZones, if it has a zone.
+      - With PreferSameNode, it also has its nodeName as the only one of forNodes.
+      - An endpoint that is not ready may have any hints.`,
     "the pod's ports": `For each port of the Service: its name, protocol and appProtocol, and the number of its
       targetPort. A named targetPort is looked up, with the protocol, in the pod's containers and then its sidecars, and
       the port is left out if none has it.`,
@@ -124,7 +131,10 @@ export const isListable = ({ service, zones }: View, pod: Pod): boolean =>
 /** The endpoint that a listable pod must have. */
 export const endpointOf = ({ service, zones }: View, pod: Pod): Endpoint => {
   const zone = ownValue(zones, pod.spec.nodeName ?? "")
-  return { addresses: pod.status.podIPs!.map(({ ip }) => ip), ...descriptionOf(service, pod), ...(zone && { zone }) }
+  const addresses = pod.status.podIPs!.map(({ ip }) => ip)
+  const endpoint = { addresses, ...descriptionOf(service, pod), ...(zone && { zone }) }
+  const hints = hintsWanted(service, endpoint)
+  return hints === undefined ? endpoint : { ...endpoint, hints }
 }
 
 /** How an endpoint of this slice, or the slice's ports, contradict the endpoint's pod. */
@@ -196,7 +206,8 @@ const firstDifference = (view: View): Difference | undefined => {
         }
       }
       listed.add(key)
-      const found = hasEndedUnnoticed(pod, endpoint) ? undefined : differenceFromPod(view, slice, endpoint)
+      if (hasEndedUnnoticed(pod, endpoint)) continue
+      const found = differenceFromPod(view, slice, endpoint) ?? differenceOfHints(view.service, endpoint, index)
       if (found !== undefined) return { ...found, object: slice }
     }
   }

@@ -1,6 +1,6 @@
 /**
  * What the rules of a HorizontalPodAutoscaler read, computed from API objects and samples of usage.
- * Source: pkg/controller/podautoscaler/replica_calculator.go groupPods, calculatePodRequestsFromContainers, v1.36.
+ * Source: pkg/controller/podautoscaler/replica_calculator.go groupPods, calculateRequests, v1.36.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { EventOf } from "#model/events.ts"
@@ -14,6 +14,7 @@ import type { HorizontalPodAutoscaler, MetricSpec, ScalingRules } from "#model/o
 import type { Pod } from "#model/objects/pod.ts"
 import { lastingOf } from "#model/objects/pod/roles.ts"
 import { amount, quantity } from "#model/objects/quantity.ts"
+import { hasPodLevelRequests, statedRequestOf } from "#model/objects/requests.ts"
 import { millisOf } from "#model/objects/time.ts"
 
 type Spec = HorizontalPodAutoscaler["spec"]
@@ -69,6 +70,10 @@ const usageOf = (source: Source, pod: Pod, samples: Samples, wall_ms: number): M
 }
 
 const requestOf = (source: Source, { spec }: Pod): Pick<MeasuredPod, "request"> => {
+  if (hasPodLevelRequests(spec) && source.container === undefined) {
+    const request = statedRequestOf(spec, source.name)
+    return request === undefined ? {} : { request }
+  }
   const requests = lastingOf(spec)
     .filter((container) => isCounted(source, container))
     .map(({ resources }) => resources?.requests?.[source.name])

@@ -15,7 +15,7 @@ import type { ApiObject } from "#model/kinds.ts"
 import { syncPeriod_ms } from "#model/limits/controllers/resource-quota.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import type { ResourceQuota } from "#model/objects/resource-quota.ts"
+import { type ResourceQuota, scopesOf } from "#model/objects/resource-quota.ts"
 import type { Specification, Work } from "#model/specification.ts"
 
 export interface View {
@@ -46,7 +46,7 @@ const wrongUsage = (view: View, { status }: ResourceQuota, from_ms: number, to_m
     const text = ownValue(status.used, name)
     const least = lowest.get(name)!
     // A scoped quota need not report what it cannot count.
-    if (text === undefined && (view.quota.spec.scopes ?? []).length > 0 && most === 0) continue
+    if (text === undefined && scopesOf(view.quota.spec).length > 0 && most === 0) continue
     const isRight = text !== undefined && unitsOf(name, text) >= least && unitsOf(name, text) <= most
     if (!isRight) return { field: `status.used.${name}`, found: valueText(text), expected: `${least}` }
   }
@@ -86,14 +86,25 @@ const chart = decisionChart<View, Write>({
     expiry: "status.used counts a terminating pod. From 5 minutes after the last of those has stopped counting."
   },
   terms: {
-    "the usage": `For count/RESOURCE.GROUP and for the plural of a core resource other than pods: the number of objects.
-      For pods: the number of counting pods. For cpu, memory, requests.cpu and requests.memory: the sum of their
-      requests, with the overhead. For requests.storage: the sum over the claims of the larger of the requested and the
-      allocated storage. The prefix CLASS.storageclass.storage.k8s.io/ restricts that and persistentvolumeclaims to one
-      class. With scopes, only pods count. Other names, a scopeSelector and other scopes are not specified.`,
+    "the usage": `Only the objects within every scope count. Other names than these are not specified:
+      - count/RESOURCE.GROUP, and the plural of a core resource other than pods: the number of objects.
+      - pods: the number of counting pods.
+      - cpu, memory, ephemeral-storage and hugepages-SIZE, also after "requests.": the sum of their requests, with the
+        overhead. An amount in a pod's own spec.resources replaces that of its containers.
+      - limits.cpu, limits.memory and limits.ephemeral-storage: the same for the pods that have such a limit.
+      - requests.storage: the sum over the claims of the larger of the requested and the allocated storage. The prefix
+        CLASS.storageclass.storage.k8s.io/ restricts that and persistentvolumeclaims to one class.`,
     "a counting pod": `It is neither Succeeded nor Failed, and now_ms is not after its deletionTimestamp plus its
-      deletionGracePeriodSeconds. It is within every scope of the quota: Terminating if it has activeDeadlineSeconds,
-      BestEffort if that is its qosClass, and otherwise NotTerminating and NotBestEffort.`
+      deletionGracePeriodSeconds.`,
+    "a scope": `An expression of spec.scopeSelector, or one of spec.scopes with the operator Exists. The operators are
+      those of a label selector. Only these objects are within a scope:
+      - Terminating: a pod with activeDeadlineSeconds. NotTerminating: any other pod.
+      - BestEffort: a pod with that qosClass. NotBestEffort: any other pod.
+      - PriorityClass: a pod whose priorityClassName meets the operator.
+      - CrossNamespacePodAffinity: a pod with any term of pod affinity or anti-affinity that has namespaces or a
+        namespaceSelector.
+      - VolumeAttributesClass: a claim of which the wanted, the current or the target class meets the operator. A claim
+        without any of them meets NotIn and DoesNotExist.`
   },
   states: {
     counting: {

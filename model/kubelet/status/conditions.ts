@@ -202,6 +202,11 @@ export const conditionRules: Rule<View, Write> = {
       !endsByItself(view, status) ||
       view.pod.spec.containers.every(({ name }) => view.runs.some((run) => run.name === name))
   },
+  hasNodeAddress: comparing(
+    "if the pod has hostNetwork and the status has a hostIP, podIP is that address",
+    ({ pod }, { status: { hostIP, podIP } }) =>
+      pod.spec.hostNetwork === true && hostIP !== undefined ? differenceAt("status.podIP", podIP, hostIP) : undefined
+  ),
   keepsAddress: {
     requires: `while isUndisturbed is true, a pod with one sandbox that becomes Succeeded or Failed keeps its podIP,
       although that sandbox has stopped`,

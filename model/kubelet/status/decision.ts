@@ -110,7 +110,7 @@ const chart = decisionChart<View, Write>({
     report: `The pod is neither terminating nor finished, isStopping is false, and one of these is true:
       - A container status lacks the id of the container's latest instance, or says wrongly whether it runs.
       - Every regular container runs, and the phase is not Running.
-      - The phase is Running, and podIP is not the ready sandbox's.
+      - The phase is Running, the pod has no hostNetwork, and podIP is not the ready sandbox's.
       - The phase is Running, and Ready does not follow the containers and the readiness gates. So the kubelet also
         restores a Ready condition that the node controller has cleared.`,
     explanation: `Otherwise, while isWaiting is false, and a regular container has no instance and reports no image

@@ -23,9 +23,8 @@ const externalName: Gap = { decides: "traffic", says: "There is no DNS, so Exter
 const externalIPs: Gap = { ...routing, says: "externalIPs carry no traffic" }
 
 export const topologyRouting: Gap = {
-  ...routing,
-  says: "Topology-aware routing is ignored",
-  affectsOthers: true,
+  decides: "traffic",
+  says: "The annotation for topology-aware routing gives endpoints no hints",
   changes: ["endpointslices"]
 }
 
@@ -74,7 +73,7 @@ export const networkFields: Table = {
     loadBalancerClass: except(modelled("service"), otherLoadBalancer),
     loadBalancerIP: noEffect("The cloud is assumed to grant the address, and no client depends on it"),
     loadBalancerSourceRanges: notModelled(sourceRanges),
-    trafficDistribution: notModelled(topologyRouting)
+    trafficDistribution: slices
   },
   ServicePort: {
     ...each("appProtocol name targetPort", slices),
@@ -86,7 +85,7 @@ export const networkFields: Table = {
   Endpoint: {
     ...each("addresses conditions nodeName", proxy),
     ...each("deprecatedTopology hostname targetRef zone", onlyInforms),
-    hints: notModelled(topologyRouting)
+    hints: proxy
   },
   IPAddressSpec: { parentRef: apiServer },
   ServiceCIDRSpec: { cidrs: apiServer },

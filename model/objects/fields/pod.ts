@@ -57,6 +57,14 @@ const hostPortWithoutScheduler: Gap = {
     kind !== "Pod" && containers.some(({ ports }) => ports?.some(({ hostPort }) => hostPort || hostNetwork))
 }
 
+const sharedMemoryLimit: Gap = {
+  decides: "running",
+  says: "A pod-level memory limit applies to each container, and the containers together are assumed to stay within it",
+  isAssumption: true,
+  when: ({ limits }: NonNullable<GivenPodSpec["resources"]>, { containers, initContainers }: GivenPodSpec) =>
+    limits?.["memory"] && (containers.length > 1 || initContainers?.some(({ restartPolicy }) => restartPolicy))
+}
+
 const resize: Gap = {
   decides: "scheduling",
   says: "A running pod is not resized",
@@ -144,14 +152,20 @@ export const podFields: Table = {
     ...each("preemptionPolicy topologySpreadConstraints", scheduler),
     containers: except(modelled("scheduler", "kubelet"), resize),
     dnsPolicy: except(modelled("node-network"), ownResolver),
-    hostNetwork: assuming(modelled("api-server", "node-network"), "A pod with hostNetwork works with an IP of its own"),
+    hostNetwork: assuming(
+      modelled("api-server", "kubelet", "node-network"),
+      "The pods with hostNetwork on one node listen on different ports"
+    ),
     hostUsers: except(admission, runtimeFeature(false)),
     imagePullSecrets: noEffect("An image can be pulled without credentials"),
     nodeName: except(modelled("scheduler", "kubelet"), hostPortWithoutScheduler),
     os: except(admission, otherSystem),
     readinessGates: except(modelled("kubelet"), readinessGates),
     resourceClaims: notModelled(devices),
-    resources: modelled("scheduler"),
+    resources: except(
+      modelled("api-server", "scheduler", "kubelet", "resource-quota", "horizontal-pod-autoscaler"),
+      sharedMemoryLimit
+    ),
     runtimeClassName: admission,
     schedulerName: except(scheduler, otherScheduler),
     schedulingGates: except(scheduler, schedulingGates),

@@ -94,15 +94,6 @@ const recycling: Gap = {
   when: (policy: string) => policy === "Recycle"
 }
 
-const withoutAttachment: Gap = {
-  decides: "start",
-  says: "Every provisioned volume is attached, even if its driver has attachRequired: false",
-  isStricter: true,
-  unspecifiedFor: ["attach-detach", "storage"],
-  affectsOthers: true,
-  when: (isRequired: boolean) => !isRequired
-}
-
 const unpublishedCapacity: Gap = {
   decides: "scheduling",
   says: "No driver publishes its capacity, so in manifests a class without a CSIStorageCapacity is unlimited",
@@ -164,7 +155,7 @@ export const storageFields: Table = {
       serviceAccountTokenInSecrets tokenRequests volumeLifecycleModes`,
       noEffect("The field changes only the kubelet's calls to the driver, which are assumed to succeed")
     ),
-    attachRequired: notModelled(withoutAttachment),
+    attachRequired: modelled("attach-detach", "kubelet"),
     preventPodSchedulingIfMissing: gateIsOff,
     storageCapacity: except(modelled("scheduler"), unpublishedCapacity)
   },

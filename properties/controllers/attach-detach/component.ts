@@ -2,7 +2,7 @@
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { needsVolumes } from "#model/controllers/attach-detach.ts"
 import { type Attachment, specification, type View, type Write } from "#model/controllers/attach-detach/decision.ts"
-import { keyOf } from "#model/kinds.ts"
+import { keyOf, type Resource } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
@@ -22,11 +22,13 @@ import {
 } from "#properties/framework/specification/cached.ts"
 import type { Component } from "#properties/framework/specification/component.ts"
 import { awaitsResync } from "#properties/framework/specification/waits.ts"
-import { isUnmanaged, unmanagedNode } from "#properties/storage/attachments.ts"
+import { isUnmanaged, skipsAttachment, unmanagedNode } from "#properties/storage/attachments.ts"
 
 const part = "persistentvolume-attach-detach-controller"
 /** Kubernetes lists the pods again every 3 minutes, and waits for a driver and in a back-off for 2 minutes each. */
 const populated_ms = 420_000 // pkg/controller/volume/attachdetach/attach_detach_controller.go; volume/csi, v1.36
+
+const csiDrivers = "csidrivers" as Resource
 
 const claimKeyOf = ({ spec: { claimRef } }: PersistentVolume): string => `${claimRef?.namespace}/${claimRef?.name}`
 const volumeNameOf = ({ spec }: VolumeAttachment): string => spec.source.persistentVolumeName ?? ""
@@ -72,7 +74,8 @@ const viewOf = (caches: Stored, volume: PersistentVolume, origin: Origin<Write>)
   }
   const isOwn = claim?.metadata.uid === claimRef?.uid && claim?.spec.volumeName === volume.metadata.name
   const listedOn = nodes.map(({ metadata }) => metadata.name).filter(isListed)
-  return { volume, isBound: isOwn && claim?.status.phase === "Bound", usedOn, attachments, nodes, listedOn }
+  const view = { volume, isBound: isOwn && claim?.status.phase === "Bound", usedOn, attachments, nodes, listedOn }
+  return skipsAttachment(caches, volume) ? { ...view, isAttachRequired: false } : view
 }
 
 /**
@@ -118,12 +121,15 @@ const volumesOf = (claims: ReadonlyArray<string>, now: Stored): ReadonlyArray<st
         .filter((volume) => claims.includes(claimKeyOf(volume)))
         .map(keyOf)
 
+const allVolumes = (_: unknown, now: Stored): ReadonlyArray<string> => now.persistentvolumes.all().map(keyOf)
+
 export const attacher: Component<View, Write> = cachedComponent<View, Write>({
   name: "the attach-detach controller",
   part,
   queues: ["attach-detach"],
   of: "persistentvolumes",
-  reads: ["persistentvolumes", "persistentvolumeclaims", "volumeattachments", "pods", "nodes"],
+  reads: ["persistentvolumes", "persistentvolumeclaims", "volumeattachments", "pods", "nodes", csiDrivers],
+  optional: [csiDrivers],
   // A recording does not show which drivers need an attachment.
   needs: [writersAndFaults],
   reaction_ms: 0,
@@ -135,7 +141,8 @@ export const attacher: Component<View, Write> = cachedComponent<View, Write>({
     persistentvolumeclaims: (claim, now) => volumesOf([keyOf(claim)], now),
     volumeattachments: (attachment) => [volumeNameOf(attachment)],
     pods: (pod, now) => volumesOf(claimsOf(pod), now),
-    nodes: (_, now) => now.persistentvolumes.all().map(keyOf)
+    nodes: allVolumes,
+    [csiDrivers]: allVolumes
   },
   matters: ({ object, previous, resource }) => {
     if (resource === "pods") return changesNeed(previous as Pod, object as Pod)

@@ -10,6 +10,7 @@ import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { Chance } from "#impl/sim/draws.ts"
 import { withGeneratedStore } from "#properties/harness/engine/generators/abstract-store.ts"
+import { driverResources } from "#properties/harness/engine/generators/sessions/provisioning.ts"
 import { programRules } from "#properties/harness/engine/generators/unknown-images.ts"
 import { withEtcdSnapshots } from "#properties/harness/engine/generators/etcd-snapshots.ts"
 import { withEtcdWatches } from "#properties/harness/engine/generators/etcd-watches.ts"
@@ -47,6 +48,7 @@ const absent = fc.constant(undefined)
 
 const resourcesOf = (on: Swarm): ReadonlyArray<string> | undefined => {
   const resources = [...on.has("run:openKinds") ? openResources : [], ...setResources(on),
+    ...on.has("run:storage") && on.has("operation:api.session") ? driverResources : [],
     ...on.has("operation:cronJob.create") ? ["cronjobs"] : [],
     ...on.has("operation:autoscaler.create") ? ["horizontalpodautoscalers"] : []]
   return resources.length === 0 ? undefined : resources

@@ -140,8 +140,7 @@ const notGenerated = {
     /^pods containers\.(env|\w+Probe|terminationMessage|volumeMounts)/,
     /^pods (volumes\.projected|enableServiceLinks|serviceAccount$)/,
     /^horizontalpodautoscalers metrics\.resource\.container$/
-  ],
-  "it is not modelled, and a rule only leaves open what it can change": [/^services trafficDistribution$/]
+  ]
 }
 const isListed = (field: string): boolean =>
   Object.values(notGenerated)

@@ -11,6 +11,7 @@ import { batchSessions } from "#properties/harness/engine/generators/sessions/ba
 import { customSessions } from "#properties/harness/engine/generators/sessions/custom-resources.ts"
 import { foreignWriteSessions } from "#properties/harness/engine/generators/sessions/foreign-writes.ts"
 import { ownershipSessions } from "#properties/harness/engine/generators/sessions/ownership.ts"
+import { podLevelSessions } from "#properties/harness/engine/generators/sessions/pod-level-resources.ts"
 import { podSessions } from "#properties/harness/engine/generators/sessions/pods.ts"
 import { rareFieldSessions } from "#properties/harness/engine/generators/sessions/rare-fields.ts"
 import { schedulingSessions } from "#properties/harness/engine/generators/sessions/scheduling.ts"
@@ -18,6 +19,7 @@ import { serviceSessions } from "#properties/harness/engine/generators/sessions/
 import type { Sessions } from "#properties/harness/engine/generators/sessions/steps.ts"
 import { setSessions } from "#properties/harness/engine/generators/sessions/sets.ts"
 import { storageSessions } from "#properties/harness/engine/generators/sessions/storage.ts"
+import { topologySessions } from "#properties/harness/engine/generators/sessions/topology.ts"
 import { workloadSessions } from "#properties/harness/engine/generators/sessions/workloads.ts"
 import { legacySessions } from "#properties/harness/engine/generators/sessions/legacy.ts"
 import { provisioningSessions } from "#properties/harness/engine/generators/sessions/provisioning.ts"
@@ -25,7 +27,8 @@ import { provisioningSessions } from "#properties/harness/engine/generators/sess
 export const sessions: Sessions = {
   ...apiSessions, ...admissionSessions, ...podSessions, ...schedulingSessions, ...workloadSessions, ...batchSessions,
   ...serviceSessions, ...storageSessions, ...customSessions, ...setSessions, ...foreignWriteSessions,
-  ...legacySessions, ...provisioningSessions, ...applySessions, ...rareFieldSessions, ...ownershipSessions
+  ...legacySessions, ...provisioningSessions, ...applySessions, ...rareFieldSessions, ...ownershipSessions,
+  ...podLevelSessions, ...topologySessions
 }
 
 /** The swarm option that a topic needs, by its first part. Most of them give the cluster the kinds that it uses. */

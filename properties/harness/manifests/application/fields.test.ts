@@ -105,13 +105,16 @@ it.each([["check", ...quick], ["model-check"]])(
 
 describe("run", () => {
   it("is inconclusive about traffic only if a claim about it was requested", async () => {
-    const manifests = [web(), service({ trafficDistribution: "PreferSameNode" })]
+    const manifests = [
+      web(),
+      { ...service(), metadata: { name: "web", annotations: { "service.kubernetes.io/topology-mode": "Auto" } } }
+    ]
     const expectation = (kind) => ({
       expectations: [{ name: "some", select: { kind }, eventually: "size(objects) > 0" }]
     })
     expect((await run(manifests, expectation("Pod"))).verdict).toBe("held")
-    expectInconclusive(await run(manifests, expectation("EndpointSlice")), "spec.trafficDistribution")
-    expectInconclusive(await run(manifests, { requirements: ["no-failed-requests"] }), "spec.trafficDistribution")
+    expectInconclusive(await run(manifests, expectation("EndpointSlice")), "topology-mode")
+    expectInconclusive(await run(manifests, { requirements: ["no-failed-requests"] }), "topology-mode")
   })
 
   it("finds a field that a step adds, unless the scenario accepts it", async () => {
@@ -134,19 +137,43 @@ describe("run", () => {
     expectInconclusive(await run([object("Job", spec, { apiVersion: "batch/v1" })]), "managedBy")
   })
 
+  const apiVersion = "storage.k8s.io/v1"
+  const withDriver = (spec, provisioner = "web") => [
+    object("CSIDriver", spec, { apiVersion }),
+    object("StorageClass", undefined, { apiVersion, provisioner, volumeBindingMode: "WaitForFirstConsumer" }),
+    claim({ storageClassName: "web" }),
+    claimUser
+  ]
+
   it("counts a field of a CSIDriver only if a pod uses that driver", async () => {
-    const apiVersion = "storage.k8s.io/v1"
-    const manifests = (provisioner) => [
-      object("CSIDriver", { storageCapacity: true }, { apiVersion }),
-      object("StorageClass", undefined, { apiVersion, provisioner }),
-      object("PersistentVolumeClaim", {
-        storageClassName: "web",
-        accessModes: ["ReadWriteOnce"],
-        resources: { requests: { storage: "1Gi" } }
-      }),
-      web({ volumes: [{ name: "data", persistentVolumeClaim: { claimName: "web" } }] })
-    ]
-    expectInconclusive(await run(manifests("web")), "CSIDriver web: spec.storageCapacity")
-    expect((await run(manifests("other"))).verdict).toBe("held")
+    expectInconclusive(await run(withDriver({ storageCapacity: true })), "CSIDriver web: spec.storageCapacity")
+    expect((await run(withDriver({ storageCapacity: true }, "other"))).verdict).toBe("held")
+  })
+
+  it.each([
+    ["1Gi", "held"],
+    ["1Mi", "liveness"]
+  ])("decides by a published capacity of %s", async (capacity, verdict) => {
+    const pool = object("CSIStorageCapacity", undefined, {
+      apiVersion,
+      storageClassName: "web",
+      nodeTopology: {},
+      capacity
+    })
+    expect((await run([pool, ...withDriver({ storageCapacity: true })])).verdict).toBe(verdict)
+  })
+
+  it.each([
+    [false, "held"],
+    [true, "liveness"]
+  ])("shares a volume between nodes only without attachRequired (%s)", async (attachRequired, verdict) => {
+    const apart = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: labels } }
+    const spread = web({
+      ...claimUser.spec.template.spec,
+      containers: [{ ...containers[0], volumeMounts: [{ name: "data", mountPath: "/data" }] }],
+      affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [apart] } }
+    })
+    const manifests = withDriver({ attachRequired }).with(-1, { ...spread, spec: { ...spread.spec, replicas: 2 } })
+    expect((await run(manifests)).verdict).toBe(verdict)
   })
 })

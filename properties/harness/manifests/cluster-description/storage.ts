@@ -4,10 +4,11 @@ import { allowedTerms } from "#impl/controller/allowed-topologies.ts"
 import type { Warning } from "#model/events/steps.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
-import { driver, inOneZone, noProvisioner } from "#model/objects/volume-constants.ts"
+import { driver, inOneZone, noProvisioner, replacedProvisioner } from "#model/objects/volume-constants.ts"
 import { type Demand, fieldOf, podSpecOf } from "#properties/harness/engine/objects/demand.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
+import { capacityObjectsFor } from "#properties/harness/manifests/cluster-description/storage-capacity.ts"
 
 const listAt = (value: unknown, path: string): ReadonlyArray<unknown> => [fieldOf(value, path) ?? []].flat()
 const classOf = (claim: unknown): unknown => fieldOf(claim, "spec.storageClassName") ?? undefined
@@ -64,13 +65,22 @@ export const volumeHostsOf = (objects: ReadonlyArray<ManifestObject>): ReadonlyA
     .flatMap(({ values }) => values?.[0] ?? []))
 ]
 
+/** Only a provisioner without a slash can have a CSIDriver. */
+const withReplacedProvisioner = (object: ManifestObject): ManifestObject => {
+  const { metadata, provisioner } = object
+  const annotations = metadata.annotations ?? {}
+  if (provisioner === driver || String(provisioner).includes("/") || !Predicate.isObject(annotations)) return object
+  const marked = { ...annotations, [replacedProvisioner]: String(provisioner) }
+  return { ...object, metadata: { ...metadata, annotations: marked } }
+}
+
 const simulatedClass = (object: ManifestObject): ManifestObject => {
   const parameters = object["parameters"] ?? {}
   const isZonal = isZonalProvisioner(object["provisioner"]) && Predicate.isObject(parameters)
     && !Object.values(parameters).some((value) => typeof value === "string" && replicated.test(value))
   const allowedTopologies = topologiesOf(object)
   return {
-    ...object, provisioner: driver, ...allowedTopologies.length > 0 && { allowedTopologies },
+    ...withReplacedProvisioner(object), provisioner: driver, ...allowedTopologies.length > 0 && { allowedTopologies },
     ...isZonal && { parameters: { ...parameters, [inOneZone]: "true" } }
   }
 }
@@ -130,8 +140,9 @@ export const storageClassesFor = (
     ...!claims.some((one) => (classOf(one) ?? defaultName) === name && isShared(one)) &&
       { parameters: { [inOneZone]: "true" } }
   })
+  const supplied = [...defaultName === undefined ? [] : [defaultName], ...missing].map(make)
   return {
-    objects: [...defaultName === undefined ? [] : [defaultName], ...missing].map(make),
+    objects: [...supplied, ...capacityObjectsFor([...objects, ...supplied])],
     warnings: missing.filter((name) => name !== placeholderClass && !provides.includes(`StorageClass/${name}`))
       .map((name) => assumedClassWarning(name, objects)),
     notes: missing.map((name) => `the manifests use the StorageClass ${name} and do not define it, so it was created`)

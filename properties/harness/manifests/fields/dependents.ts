@@ -7,6 +7,7 @@ import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { templateOf, unlessMalformed } from "#properties/harness/manifests/application/objects.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
+import { hasPublishedCapacity } from "#properties/harness/manifests/cluster-description/storage-capacity.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 
@@ -57,7 +58,9 @@ const dependsOn = (workload: ScriptObject, object: ScriptObject, all: Objects, w
     case "PersistentVolume":
       return claimsOf(workload, all).some((claim) => mayBind(claim, object))
     case "CSIDriver": {
-      const classes = written.filter((other) => other.kind === "StorageClass" && other["provisioner"] === name)
+      const classes = written
+        .filter((other) => other.kind === "StorageClass" && other["provisioner"] === name)
+        .filter((storageClass) => !hasPublishedCapacity(storageClass, all))
       return claimsOf(workload, all).some((claim) => classes.some((storageClass) => hasClass(claim, storageClass)))
     }
     case "DeviceClass": {

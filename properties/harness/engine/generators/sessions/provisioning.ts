@@ -1,5 +1,6 @@
-/** Sessions about ephemeral volumes, volume expansion and the topology of new volumes. */
+/** Sessions about ephemeral volumes, volume expansion, the topology of new volumes, and CSIDrivers. */
 import * as fc from "fast-check"
+import type { SessionStep } from "#model/events/operations/sessions.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { driver, inOneZone } from "#model/objects/volume-constants.ts"
 import {
@@ -10,6 +11,7 @@ import {
   inStages,
   labelled,
   named,
+  nodesOf,
   patch,
   podSpecWith,
   remove,
@@ -40,7 +42,57 @@ const provisioned = (name: string, fields: Fields) => [
 ]
 const bindingMode = fc.constantFrom("Immediate", "WaitForFirstConsumer")
 
+const capacities = "csistoragecapacities"
+export const driverResources = ["csidrivers", capacities]
+
+const pool = (name: string, node: string, size: Fields): SessionStep => {
+  const nodeTopology = { matchLabels: { "kubernetes.io/hostname": node } }
+  return create(capacities, named(name, { storageClassName: "tracked", nodeTopology, ...size }))
+}
+const poolSize = fc.constantFrom<Fields>(
+  { capacity: "1Gi" },
+  { capacity: "500Mi" },
+  { capacity: "9Gi", maximumVolumeSize: "500Mi" }
+)
+
+const sharedDriver = "files.example.com"
+const sharedVolume = {
+  accessModes: ["ReadWriteOnce"],
+  capacity: { storage: "1Gi" },
+  csi: { driver: sharedDriver, volumeHandle: "files" },
+  storageClassName: "files"
+}
+const filesUser = (name: string): SessionStep => mounting(name, { persistentVolumeClaim: { claimName: "files" } })
+
 export const provisioningSessions: Sessions = {
+  /** While the driver tracks its capacity, its other classes have none. */
+  "claim.storageCapacity": (scene) =>
+    fc
+      .tuple(nodesOf(scene), poolSize, poolSize)
+      .chain(([[first, last], size, otherSize]) =>
+        inStages(
+          [create("csidrivers", named(driver, { spec: { storageCapacity: true } })), pool("first", first, size)],
+          provisioned("tracked", { volumeBindingMode: "WaitForFirstConsumer" }),
+          [pool("last", last, otherSize)],
+          [patch(capacities, "first", { capacity: "2Gi" })],
+          [patch("csidrivers", driver, { spec: { storageCapacity: false } }), remove(capacities, "last")]
+        )
+      ),
+  /** The driver has no attacher, so its pods start only while it requires no attachment. */
+  "claim.attachRequired": () =>
+    fc
+      .tuple(fc.constantFrom(false, false, true), fc.subarray([remove("csidrivers", sharedDriver)]))
+      .chain(([attachRequired, removal]) =>
+        inStages(
+          [
+            create("csidrivers", named(sharedDriver, { spec: { attachRequired } })),
+            create("persistentvolumes", named("files", { spec: sharedVolume })),
+            create(claims, named("files", { spec: claimSpec("files") }))
+          ],
+          [filesUser("files-0"), filesUser("files-1")],
+          [remove("pods", "files-0"), ...removal]
+        )
+      ),
   /** The pod may find a claim of the same name: a user's, or that of its predecessor. */
   "claim.ephemeral": () =>
     fc.constantFrom("standard", "immediate", "zonal").chain((storageClass) => {

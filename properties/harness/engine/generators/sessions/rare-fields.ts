@@ -1,6 +1,8 @@
 /** Sessions that set the fields which the rules read and few workloads have. */
 import * as fc from "fast-check"
+import type { SessionStep } from "#model/events/operations/sessions.ts"
 import { selectorLabel } from "#properties/harness/engine/generators/operations/objects.ts"
+import { podLevelSpec } from "#properties/harness/engine/generators/sessions/pod-level-resources.ts"
 import {
   container,
   create,
@@ -11,6 +13,7 @@ import {
   named,
   patch,
   podSpecWith,
+  released,
   remove,
   type Sessions,
   workload
@@ -68,8 +71,31 @@ const scopeRequirement = fc.constantFrom<Fields>(
   { scopeName: "PriorityClass", operator: "NotIn", values: ["scoped"] },
   { scopeName: "PriorityClass", operator: "Exists" },
   { scopeName: "PriorityClass", operator: "DoesNotExist" },
-  { scopeName: "Terminating", operator: "Exists" }
+  ...["Terminating", "NotTerminating", "BestEffort", "NotBestEffort", "CrossNamespacePodAffinity"].map((scopeName) => ({
+    scopeName,
+    operator: "Exists"
+  }))
 )
+
+const attributesRequirement = fc
+  .constantFrom<Fields>(
+    { operator: "In", values: ["gold"] },
+    { operator: "NotIn", values: ["gold"] },
+    { operator: "Exists" },
+    { operator: "DoesNotExist" }
+  )
+  .map((requirement) => ({ scopeName: "VolumeAttributesClass", ...requirement }))
+
+const scopedQuota = (name: string, hard: Fields, requirement: Fields): SessionStep =>
+  create("resourcequotas", named(name, { spec: { hard, scopeSelector: { matchExpressions: [requirement] } } }))
+
+const acrossNamespaces = {
+  podAntiAffinity: {
+    preferredDuringSchedulingIgnoredDuringExecution: [
+      { weight: 1, podAffinityTerm: { topologyKey: "kubernetes.io/hostname", namespaces: ["kube-system"] } }
+    ]
+  }
+}
 
 const requesting = (cpu: string): Fields => container({ resources: { requests: { cpu } } })
 
@@ -97,20 +123,38 @@ export const rareFieldSessions: Sessions = {
         )
       ),
   "quota.scopeSelector": () =>
-    scopeRequirement.chain((requirement) =>
-      inStages(
-        [
-          create("priorityclasses", named("scoped", { value: 1 })),
-          create(
-            "resourcequotas",
-            named("scoped", { spec: { hard: { pods: "20" }, scopeSelector: { matchExpressions: [requirement] } } })
-          )
-        ],
-        [createPod("with-class", podSpecWith({ priorityClassName: "scoped" })), createPod("without-class")],
-        [patch("pods", "without-class", { spec: { activeDeadlineSeconds: 600 } })],
-        [remove("pods", "with-class")]
-      )
-    ),
+    fc
+      .tuple(scopeRequirement, podLevelSpec)
+      .chain(([requirement, podLevel]) =>
+        inStages(
+          [
+            create("priorityclasses", named("scoped", { value: 1 })),
+            scopedQuota("scoped", { pods: "20", "count/pods": "40" }, requirement),
+            scopedQuota(
+              "across",
+              { "requests.memory": "2Gi", "limits.cpu": "4" },
+              { scopeName: "CrossNamespacePodAffinity", operator: "Exists" }
+            )
+          ],
+          [
+            createPod("with-class", podSpecWith({ priorityClassName: "scoped" })),
+            createPod("without-class"),
+            createPod("across", { ...podLevel, affinity: acrossNamespaces })
+          ],
+          [patch("pods", "without-class", { spec: { activeDeadlineSeconds: 600 } })],
+          [remove("pods", "with-class")]
+        )
+      ),
+  "quota.attributesScope": () =>
+    fc
+      .tuple(attributesRequirement, volumeTraits, volumeTraits)
+      .chain(([requirement, first, second]) =>
+        inStages(
+          [claimWith("scoped-0", first), scopedQuota("attributes", { "requests.storage": "100Gi" }, requirement)],
+          [claimWith("scoped-1", second)],
+          [remove(claims, "scoped-0"), patch(claims, "scoped-0", released)]
+        )
+      ),
   /** The overhead counts for the scheduler, the kubelet and the quota. */
   "open.podOverhead": () =>
     fc.constantFrom("100m", "1500m", "64").chain((cpu) =>

@@ -88,12 +88,17 @@ interface Scaling {
   /** The size for the first minute. */
   readonly via?: number
   readonly also?: Counts
+  readonly podSpec?: Fields
 }
 
 /** The HPA comes when the pods have metrics. Source: pkg/controller/podautoscaler, v1.36. */
-const scales = (name: string, spec: Fields, { also = [], cpu_m, from = 2, to, via = to }: Scaling): Situation => ({
+const scales = (
+  name: string,
+  spec: Fields,
+  { also = [], cpu_m, from = 2, podSpec = requesting, to, via = to }: Scaling
+): Situation => ({
   name,
-  given: [createWorkload("deployments", { replicas: from }, requesting)],
+  given: [createWorkload("deployments", { replicas: from }, podSpec)],
   operations: [
     { type: "load.set", at_ms: -20_000, namespace: caseId, kind: "Deployment", name: "web", cpu_m, memory_mib: 500 }
   ],
@@ -102,7 +107,15 @@ const scales = (name: string, spec: Fields, { also = [], cpu_m, from = 2, to, vi
   ends: [...scaledTo(to), ...counted(autoscalers, 1, { status: { currentReplicas: to, conditions: [{}] } }), ...also]
 })
 
+const withPodLevel = { ...requesting, resources: { requests: { cpu: "200m" } } }
+
 const metrics: ReadonlyArray<Situation> = [
+  scales("The utilization is that of the pod-level request", {}, { cpu_m: 290, to: 3, podSpec: withPodLevel }),
+  scales(
+    "The utilization of one container ignores the pod-level request",
+    { metrics: [ofContainer("main")] },
+    { cpu_m: 190, to: 4, podSpec: withPodLevel }
+  ),
   scales("A utilization above the target scales up", {}, { cpu_m: 190, to: 4 }),
   scales("A utilization within the tolerance changes nothing", {}, { cpu_m: 108, to: 2 }),
   scales("An average value scales up", { metrics: [byAverage("cpu", "0.07")] }, { cpu_m: 190, to: 3 }),

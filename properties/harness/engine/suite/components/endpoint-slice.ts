@@ -1,4 +1,5 @@
 /** The cases of the EndpointSlice controller. */
+import { hints } from "#properties/harness/engine/suite/components/endpoint-slice/hints.ts"
 import {
   byName,
   conditionsOf,
@@ -378,5 +379,5 @@ export const endpointSliceSuite: Suite = {
   prefix: "slice",
   process: controllerManager,
   subject: "services",
-  groups: { selection, endpoints, ports, slices: [...ofSlices, ...terminatingSlices], watches }
+  groups: { selection, endpoints, ports, hints, slices: [...ofSlices, ...terminatingSlices], watches }
 }

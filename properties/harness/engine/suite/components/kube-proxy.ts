@@ -1,5 +1,6 @@
 /** The cases of kube-proxy. A user writes their EndpointSlices, so that each field can take any value. */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
+import { zoneLabel } from "#model/objects/taints.ts"
 import {
   create,
   type Fields,
@@ -205,6 +206,65 @@ const watches: ReadonlyArray<Situation> = [
   ...Object.entries(changes).map(([name, [when, ends]]) => ({ name, given, when, ends }))
 ]
 
+const hinted = (host: number, zone?: string, node?: string, conditions?: Fields): Fields => ({
+  ...endpoint(host, conditions, host === 2 ? "worker-2" : "worker-1"),
+  hints: { forZones: zone && [{ name: zone }], forNodes: node && [{ name: node }] }
+})
+const byZone = [hinted(1, "zone-a"), hinted(2, "zone-b")]
+const fromNodes = (first: ReadonlyArray<number>, second: ReadonlyArray<number>): Counts => [
+  ...counted("traffic", 1, { node: "worker-1", internal: backends(first) }),
+  ...counted("traffic", 1, { node: "worker-2", internal: backends(second) })
+]
+const routes = (name: string, listed: ReadonlyArray<Fields>, ends: Counts, spec: Fields = {}): Situation => ({
+  name,
+  given: [service(spec), slice(listed)],
+  ends
+})
+
+/** Both nodes are in zone-a. */
+const hints: ReadonlyArray<Situation> = [
+  routes("Hints keep the traffic in the node's zone", byZone, sendsTo([1])),
+  routes(
+    "Hints are ignored if none names the node's zone",
+    [hinted(1, "zone-b"), hinted(2, "zone-c")],
+    sendsTo([1, 2])
+  ),
+  routes("Hints are ignored if a ready endpoint has none", [...byZone, endpoint(3)], sendsTo([1, 2, 3])),
+  routes("An endpoint that is not ready needs no hint", [...byZone, endpoint(3, { ready: false })], sendsTo([1])),
+  routes(
+    "A ready endpoint of another zone comes before a terminating one with a hint",
+    [hinted(1, "zone-a", undefined, states["serving and terminating"]), hinted(2, "zone-b")],
+    sendsTo([2])
+  ),
+  routes(
+    "Hints for the node come first, and then those for its zone",
+    [hinted(1, "zone-a", "worker-1"), hinted(3, "zone-a", "worker-3"), hinted(4, "zone-b", "worker-4")],
+    fromNodes([1], [1, 3])
+  ),
+  routes(
+    "Hints for nodes are ignored if a ready endpoint has none",
+    [hinted(1, "zone-a", "worker-1"), hinted(2, "zone-a")],
+    sendsTo([1, 2])
+  ),
+  routes("internalTrafficPolicy Local comes before hints", byZone, fromNodes([1], [2]), {
+    internalTrafficPolicy: "Local"
+  }),
+  routes("Hints apply to a node port", byZone, sendsTo([1], { external: backends([1]) }), { type: "NodePort" }),
+  {
+    name: "A slice loses its hints",
+    given: [service(), slice(byZone)],
+    when: [patch(slices, "web-1", { endpoints: two })],
+    ends: sendsTo([1, 2])
+  },
+  {
+    name: "A node moves to another zone",
+    given: [service(), slice(byZone)],
+    when: [relabel("nodes", "worker-2", { [zoneLabel]: "zone-b" })],
+    isAlone: true,
+    ends: fromNodes([1], [2])
+  }
+]
+
 const process = "kube-proxy/worker-1"
 const restarts: ReadonlyArray<Situation> = watches.map((situation) => ({
   ...situation,
@@ -219,5 +279,5 @@ export const kubeProxySuite: Suite = {
   subject: "services",
   settle_ms: 4_000,
   cluster: { disabled: [], workers: ["worker-1", "worker-2"].map((name) => ({ name, zone: "zone-a", capacity })) },
-  groups: { endpoints, services, watches, restarts }
+  groups: { endpoints, services, hints, watches, restarts }
 }

@@ -1,6 +1,7 @@
 /** The cases of the kubelet. */
 import { bind, createPod, podSpecWith } from "#properties/harness/engine/generators/sessions/steps.ts"
 import { caseId, type CaseOperation, type Situation, type Suite } from "#properties/harness/engine/suite/case.ts"
+import { hostNetwork } from "#properties/harness/engine/suite/components/kubelet/host-network.ts"
 import { capacity } from "#properties/harness/engine/suite/input.ts"
 import { counted, gated, manual, removeNow, setReady } from "#properties/harness/engine/suite/objects.ts"
 import {
@@ -158,6 +159,7 @@ export const kubeletSuite: Suite = {
     admission,
     evictions,
     volumes,
+    "host-network": hostNetwork,
     "static-pods": staticPods,
     watches,
     restarts

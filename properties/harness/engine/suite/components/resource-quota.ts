@@ -128,6 +128,11 @@ const usage: ReadonlyArray<Situation> = [
     ],
     { "requests.cpu": "6" }
   ),
+  counts(
+    "Ephemeral storage and huge pages are counted",
+    [podWith("pod", { limits: { cpu: "1", "ephemeral-storage": "1Gi", "hugepages-2Mi": "4Mi" } })],
+    { "ephemeral-storage": "1Gi", "limits.ephemeral-storage": "1Gi", "requests.hugepages-2Mi": "4Mi" }
+  ),
   ...["Succeeded", "Failed"].map((phase) =>
     counts(
       `A pod that has ${phase} counts only as an object`,
@@ -142,6 +147,67 @@ const usage: ReadonlyArray<Situation> = [
       exposed("balanced", { type: "LoadBalancer", allocateLoadBalancerNodePorts: false })
     ],
     { "services.nodeports": "2", "services.loadbalancers": "1" }
+  )
+]
+
+const selecting = (scopeName: string, operator: string, ...values: ReadonlyArray<string>): Fields => ({
+  scopeSelector: { matchExpressions: [{ scopeName, operator, values }] }
+})
+const threeClaims = [...claims, claim("middle", { volumeAttributesClassName: "silver" })]
+const ofAttributes = (operator: string, values: ReadonlyArray<string>, storage: string): Situation =>
+  counts(
+    `A scopeSelector has the operator ${operator} for VolumeAttributesClass`,
+    threeClaims,
+    { "requests.storage": storage },
+    selecting("VolumeAttributesClass", operator, ...values)
+  )
+const preferring = (scope: Fields): Fields => {
+  const podAffinityTerm = { topologyKey: "zone", labelSelector: {}, ...scope }
+  return {
+    affinity: { podAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm }] } }
+  }
+}
+const podLevel = podWith("pod-level", {}, { resources: { requests: { cpu: "2" }, limits: { cpu: "3" } } })
+
+const scopes: ReadonlyArray<Situation> = [
+  counts(
+    "A scopeSelector has the operator DoesNotExist",
+    mixedPods,
+    { pods: "4" },
+    selecting("PriorityClass", "DoesNotExist")
+  ),
+  counts(
+    "A quota has both scopes and a scopeSelector",
+    mixedPods,
+    { pods: "3" },
+    { scopes: ["BestEffort"], ...selecting("PriorityClass", "DoesNotExist") }
+  ),
+  ofAttributes("In", ["gold"], "1Gi"),
+  ofAttributes("NotIn", ["gold"], "2Gi"),
+  ofAttributes("DoesNotExist", [], "1Gi"),
+  counts(
+    "A preferred term with an empty namespaceSelector crosses namespaces",
+    [podWith("across", {}, preferring({ namespaceSelector: {} })), podWith("within", {}, preferring({}))],
+    { pods: "1" },
+    { scopes: ["CrossNamespacePodAffinity"] }
+  ),
+  counts(
+    "A scope restricts count/pods, and no other kind is within it",
+    [...mixedPods, settings.creation],
+    { "count/pods": "1", "count/configmaps": "0" },
+    { scopes: ["Terminating"] }
+  ),
+  counts(
+    "Pod-level resources count, and make a pod NotBestEffort",
+    [...mixedPods, podLevel],
+    { pods: "2", "requests.cpu": "3", "limits.cpu": "3" },
+    { scopes: ["NotBestEffort"] }
+  ),
+  counts(
+    "A pod with a request of 0 is BestEffort",
+    [podWith("pod", { requests: { cpu: "0" } })],
+    { pods: "1" },
+    { scopes: ["BestEffort"] }
   )
 ]
 
@@ -161,6 +227,7 @@ export const quotaSuite: Suite = {
   subject: quotas,
   groups: {
     usage,
+    scopes,
     watches: [
       {
         name: "A quota is added",

@@ -40,7 +40,11 @@ import {
 } from "#properties/harness/engine/suite/components/storage/objects.ts"
 import { claimProtection, driver, managedByController, volumeProtection } from "#model/objects/volume-constants.ts"
 import { missedDeletion } from "#properties/harness/engine/suite/components/shared/missed-deletion.ts"
-import { attachedTo, withoutKubelets } from "#properties/harness/engine/suite/components/storage/attachments.ts"
+import {
+  attachedTo,
+  csiDrivers,
+  withoutKubelets
+} from "#properties/harness/engine/suite/components/storage/attachments.ts"
 
 const managed = (node: string): SessionStep =>
   patch("nodes", node, { metadata: { annotations: { [managedByController]: "true" } } })
@@ -72,6 +76,7 @@ export const attachDetachSuite: Suite = {
   subject: "pods",
   settle_ms: 15_000,
   groups: {
+    "csi-drivers": csiDrivers,
     watches: [
       {
         name: "A pod with a volume is added",

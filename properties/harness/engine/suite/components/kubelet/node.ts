@@ -53,6 +53,19 @@ export const admission: ReadonlyArray<Situation> = [
     ends: rejectedFor("OutOfcpu")
   },
   {
+    name: "A pod whose pod-level request is too large is rejected",
+    given: [pod(podSpecWith({ resources: { requests: { cpu: "1000" } } }))],
+    ends: rejectedFor("OutOfcpu")
+  },
+  ...Object.entries({
+    Guaranteed: { limits: { cpu: "100m", memory: "100Mi" } },
+    Burstable: { requests: { cpu: "100m" } }
+  }).map(([qosClass, resources]) => ({
+    name: `A pod that is ${qosClass} by its pod-level resources runs`,
+    given: [pod(podSpecWith({ resources }))],
+    ends: [...serves, ...counted("pods", 1, { status: { qosClass } })]
+  })),
+  {
     name: "A pod whose overhead is too large is rejected",
     given: [create("runtimeclasses", named(caseId, { handler: "large", overhead: { podFixed: { cpu: "1000" } } }))],
     when: [pod(podSpecWith({ runtimeClassName: caseId }))],
@@ -119,6 +132,12 @@ export const evictions: ReadonlyArray<Situation> = [
   {
     name: "A container exceeds its memory limit",
     given: [pod(using(200, { limits: { memory: "100Mi" } }))],
+    lasts_ms: 10_000,
+    ends: [...inPhase("Failed"), ...reported({ state: { terminated: { reason: "OOMKilled", exitCode: 137 } } })]
+  },
+  {
+    name: "A container exceeds its pod's memory limit",
+    given: [pod({ ...using(200, {}), resources: { limits: { memory: "100Mi" } } })],
     lasts_ms: 10_000,
     ends: [...inPhase("Failed"), ...reported({ state: { terminated: { reason: "OOMKilled", exitCode: 137 } } })]
   },

@@ -77,6 +77,15 @@ export const volumes: ReadonlyArray<Situation> = [
     timeline: justBeforeChange([...isRunning(), ...instances(1)]),
     ends: [...isGone, ...clusterWide(countedItems("nodes", "status.volumesInUse", 0))]
   },
+  {
+    name: "A pod mounts a volume whose CSIDriver requires no attachment",
+    given: [
+      create("csidrivers", named(own("driver"), { spec: { attachRequired: false } })),
+      ...withSource({ csi: { driver: own("driver"), volumeHandle: own("data") } })
+    ],
+    when: [pod(mounting("data"))],
+    ends: serves
+  },
   ...Object.entries(unattached).map(([kind, source]) => ({
     name: `A pod mounts a ${kind} PersistentVolume, which needs no attachment`,
     given: withSource(source),

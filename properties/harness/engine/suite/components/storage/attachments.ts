@@ -316,3 +316,52 @@ export const withoutKubelets: ReadonlyArray<Situation> = [
     .flatMap((situation) => missedByWatch(controllerManager, situation))
     .map((missed) => withOutcomeUnderFault({ ...missed, family: "expired-watches" }))
 ]
+
+const csiDriver = (attachRequired: boolean, name = "driver"): SessionStep =>
+  create("csidrivers", named(own(name), { spec: { attachRequired } }))
+
+/** The driver does not run, so a VolumeAttachment stays unattached. */
+const ofOwnDriver = [
+  node(a),
+  create(
+    volumes,
+    named(own("data"), {
+      spec: {
+        accessModes: claimSpec.accessModes,
+        capacity: claimSpec.resources.requests,
+        csi: { driver: own("driver"), volumeHandle: own("data") }
+      }
+    })
+  ),
+  claim({ storageClassName: "", volumeName: own("data") })
+]
+
+export const csiDrivers: ReadonlyArray<Situation> = [
+  {
+    name: "A volume whose CSIDriver requires no attachment gets none",
+    given: [csiDriver(false), ...ofOwnDriver],
+    when: [userOn(a)],
+    lasts_ms: 20_000,
+    needsNoWork: true,
+    ends: withDeleted(unlisted)
+  },
+  {
+    name: "A volume whose CSIDriver requires an attachment gets one",
+    given: [csiDriver(true), ...ofOwnDriver],
+    when: [userOn(a)],
+    ends: attachedTo(a)
+  },
+  {
+    name: "A volume is attached although another CSIDriver requires no attachment",
+    given: [csiDriver(false, "other"), ...ofOwnDriver],
+    when: [userOn(a)],
+    ends: attachedTo(a)
+  },
+  {
+    name: "A volume is attached once its CSIDriver without attachRequired is gone",
+    given: [csiDriver(false), ...ofOwnDriver, after(5_000, userOn(a))],
+    when: [remove("csidrivers", own("driver"))],
+    timeline: never(attachedTo(a), { from_ms: -10_000, until_ms: -500 }),
+    ends: attachedTo(a)
+  }
+]

@@ -4,8 +4,8 @@
 // amount to go to the simulated kernel of its node. It runs only in isolation. Its root has the files kubeconfig and
 // machine.json.
 //
-// Deviates: This kube-proxy does not watch its Node, so it ignores topology hints, and it serves no HTTP: the simulated
-// kernel answers the health checks of load balancers with the numbers that the proxier reports.
+// Deviates: This kube-proxy reads only the topology labels of its Node, and starts without waiting for it. It serves no
+// HTTP: the simulated kernel answers the health checks of load balancers with the numbers that the proxier reports.
 package main
 
 import (
@@ -19,7 +19,9 @@ import (
 	"unsafe"
 
 	v1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	utilfeature "k8s.io/apiserver/pkg/util/feature"
+	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/client-go/tools/events"
@@ -28,6 +30,7 @@ import (
 	"k8s.io/kubernetes/cmd/kube-proxy/app"
 	proxyconfig "k8s.io/kubernetes/pkg/proxy/apis/config"
 	configscheme "k8s.io/kubernetes/pkg/proxy/apis/config/scheme"
+	watches "k8s.io/kubernetes/pkg/proxy/config"
 	"k8s.io/kubernetes/pkg/proxy/conntrack"
 	"k8s.io/kubernetes/pkg/proxy/iptables"
 	proxyutil "k8s.io/kubernetes/pkg/proxy/util"
@@ -82,6 +85,7 @@ func run(ctx context.Context, gates string) error {
 	if observed.Provider, err = newProxier(ctx, config, kernel); err != nil {
 		return err
 	}
+	followTopology(ctx, client, node.Name, observed)
 	server := app.ProxyServer{
 		Config:   config,
 		Client:   client,
@@ -90,6 +94,14 @@ func run(ctx context.Context, gates string) error {
 		Proxier:  observed,
 	}
 	return server.Run(ctx)
+}
+
+// followTopology tells the proxier the zone of its Node, which decides the hints that apply.
+func followTopology(ctx context.Context, client kubernetes.Interface, name string, handler watches.NodeTopologyHandler) {
+	onlyOwn := func(options *metav1.ListOptions) { options.FieldSelector = "metadata.name=" + name }
+	factory := informers.NewSharedInformerFactoryWithOptions(client, 0, informers.WithTweakListOptions(onlyOwn))
+	watches.NewNodeTopologyConfig(ctx, factory.Core().V1().Nodes(), 0).RegisterEventHandler(handler)
+	factory.Start(ctx.Done())
 }
 
 func readMachine() (node machine, err error) {

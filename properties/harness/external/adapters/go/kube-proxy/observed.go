@@ -22,6 +22,7 @@ type observed struct {
 	services map[string]*v1.Service
 	slices   map[string]*discovery.EndpointSlice
 	listed   int
+	zone     string
 }
 
 // A view is HandledObjects of model/events/kube-proxy.ts.
@@ -29,6 +30,7 @@ type view struct {
 	HasListed bool                 `json:"hasListed"`
 	Services  map[types.UID]string `json:"services"`
 	Slices    map[types.UID]string `json:"endpointslices"`
+	Zone      string               `json:"zone,omitempty"`
 }
 
 func newObserved() *observed {
@@ -54,7 +56,7 @@ func (o *observed) current() (view, []*v1.Service) {
 	for _, key := range slices.Sorted(maps.Keys(o.services)) {
 		services = append(services, o.services[key])
 	}
-	return view{o.listed == 2, versionsOf(o.services), versionsOf(o.slices)}, services
+	return view{o.listed == 2, versionsOf(o.services), versionsOf(o.slices), o.zone}, services
 }
 
 func (o *observed) note(change func()) {
@@ -109,4 +111,9 @@ func (o *observed) OnEndpointSliceDelete(slice *discovery.EndpointSlice) {
 func (o *observed) OnEndpointSlicesSynced() {
 	o.note(func() { o.listed++ })
 	o.Provider.OnEndpointSlicesSynced()
+}
+
+func (o *observed) OnTopologyChange(labels map[string]string) {
+	o.note(func() { o.zone = labels[v1.LabelTopologyZone] })
+	o.Provider.OnTopologyChange(labels)
 }

@@ -140,7 +140,8 @@ func (s *sandbox) item() *cri.PodSandbox {
 func (s *sandbox) status() *cri.PodSandboxStatus {
 	item := s.item()
 	network := &cri.PodSandboxNetworkStatus{}
-	if item.State == cri.PodSandboxState_SANDBOX_READY {
+	// Like containerd, it reports no address for the host's network.
+	if item.State == cri.PodSandboxState_SANDBOX_READY && s.Stored.Network != cri.NamespaceMode_NODE {
 		network.Ip = s.IP
 	}
 	namespaces := &cri.Namespace{Options: &cri.NamespaceOption{Network: s.Stored.Network}}

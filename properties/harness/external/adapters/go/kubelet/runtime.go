@@ -105,6 +105,7 @@ func (r *runtimeService) UpdateRuntimeConfig(ctx context.Context, config *cri.Ru
 
 func (r *runtimeService) RunPodSandbox(ctx context.Context, config *cri.PodSandboxConfig, _ string) (string, error) {
 	metadata := config.Metadata
+	network := config.GetLinux().GetSecurityContext().GetNamespaceOptions().GetNetwork()
 	result, err := r.call(ctx, r.timeout, fields{
 		"verb":    "runSandbox",
 		"pod":     fields{"uid": metadata.Uid, "namespace": metadata.Namespace, "name": metadata.Name},
@@ -113,8 +114,9 @@ func (r *runtimeService) RunPodSandbox(ctx context.Context, config *cri.PodSandb
 			Labels:      config.Labels,
 			Annotations: config.Annotations,
 			CreatedAt:   time.Now().UnixNano(),
-			Network:     config.GetLinux().GetSecurityContext().GetNamespaceOptions().GetNetwork(),
+			Network:     network,
 		},
+		"isHostNetwork": network == cri.NamespaceMode_NODE,
 	})
 	return result.Sandbox.ID, err
 }

@@ -79,8 +79,18 @@ func (p *storagePlugin) CanSupport(spec *volume.Spec) bool {
 	return spec.PersistentVolume != nil || spec.Volume != nil && spec.Volume.HostPath != nil
 }
 
+// needsAttachment is true for a CSI volume, unless its CSIDriver says otherwise. Any other volume is a directory.
+func (p *storagePlugin) needsAttachment(spec *volume.Spec) bool {
+	source := csiSourceOf(spec)
+	if source == nil {
+		return false
+	}
+	driver, err := p.host.(volume.KubeletVolumeHost).CSIDriverLister().Get(source.Driver)
+	return err != nil || driver.Spec.AttachRequired == nil || *driver.Spec.AttachRequired
+}
+
 func (p *storagePlugin) CanAttach(spec *volume.Spec) (bool, error) {
-	return csiSourceOf(spec) != nil, nil
+	return p.needsAttachment(spec), nil
 }
 func (p *storagePlugin) CanDeviceMount(spec *volume.Spec) (bool, error) { return p.CanAttach(spec) }
 
@@ -100,7 +110,8 @@ func (p *storagePlugin) directory(podUID types.UID, name string) string {
 }
 
 func (p *storagePlugin) NewMounter(spec *volume.Spec, pod *v1.Pod) (volume.Mounter, error) {
-	return &storageMount{relay: p.relay, path: p.directory(pod.UID, spec.Name()), pod: pod, spec: spec}, nil
+	path := p.directory(pod.UID, spec.Name())
+	return &storageMount{relay: p.relay, path: path, pod: pod, spec: spec, isAttached: p.needsAttachment(spec)}, nil
 }
 
 func (p *storagePlugin) NewUnmounter(name string, podUID types.UID) (volume.Unmounter, error) {
@@ -163,7 +174,8 @@ type storageMount struct {
 	path  string
 	pod   *v1.Pod
 	// Nil for an unmounter.
-	spec *volume.Spec
+	spec       *volume.Spec
+	isAttached bool
 }
 
 func (m *storageMount) GetPath() string                     { return m.path }
@@ -194,7 +206,7 @@ func (m *storageMount) SetUpAt(directory string, _ volume.MounterArgs) error {
 	for _, name := range m.namesInPod() {
 		message := fields{"type": "bind", "podUid": m.pod.UID, "volume": name}
 		switch source := csiSourceOf(m.spec); {
-		case source != nil:
+		case m.isAttached:
 			message["type"], message["handle"] = "mount", source.VolumeHandle
 			if err := m.relay.request(context.Background(), message, nil); err != nil {
 				return errors.Join(err, m.TearDownAt(directory))
