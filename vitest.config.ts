@@ -9,7 +9,7 @@ const integration = tests("*.integration.test.ts")
 /** These tests go through a whole command or the library, and need no other program. */
 const ofCommands = [
   "cli/{*,library/*}",
-  "{component,controller,serve,model-check}/*",
+  "{component,controller,serve,store,model-check}/*",
   "manifests/{application,application/*,values/*}",
   "judge/{evidence,history/judge}",
   "external/server/*",

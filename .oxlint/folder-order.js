@@ -13,6 +13,7 @@ const rows = [
   ["main", "library"],
   harness("cli"),
   harness("dev"),
+  harness("store"),
   harness("component"),
   harness("controller"),
   harness("serve"),

@@ -26,8 +26,10 @@ import { needsOf } from "#properties/framework/required-events.ts"
 /** An election after several split votes, on a slow clock. */
 const election_ms = slow(elects_ms) + slack_ms
 
-/** The property reads the committed revisions from the history. */
-const ofRevisions = (property: Property): Property => needing(["objects", ...needsOf(property)], property)
+/** The property reads the committed revisions from the history. It needs no exits, which only end watches. */
+const ofRevisions = (property: Property): Property =>
+  needing(["objects", ...needsOf(property).filter((need) => need !== "processes" || property.kind !== "always")],
+    property)
 
 const revisions: ReadonlyArray<Property> = [
   always("etcd.revision-increments",

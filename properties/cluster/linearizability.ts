@@ -10,7 +10,8 @@ import {
   beginning, search, type Configuration, type Known, type Revisions, type Unknown
 } from "#properties/cluster/linearizability/search.ts"
 import {
-  always, type Always, type GiveUp, type MonitorResult, type Property, satisfied, sharing, sometimes, type Traits
+  always, type Always, type GiveUp, type MonitorResult, needing, type Property, satisfied, sharing, sometimes,
+  type Traits
 } from "#properties/framework/property.ts"
 
 /** The most configurations searched in one window. Beyond that the key is inconclusive and no longer checked. */
@@ -146,8 +147,9 @@ export const linearizable = (configurations_max: number): Always =>
 const traits: Traits = { checkedWith: "api-server" }
 
 export const properties: ReadonlyArray<Property> = sharing(traits, [
-  linearizable(budget),
-  always("cluster.revisions-follow-real-time",
+  // A trace without the events of processes is checked too: an exit only ends the operations that were pending.
+  needing(["raft"], linearizable(budget)),
+  needing(["raft"], always("cluster.revisions-follow-real-time",
     "no etcd operation observes an older revision than an operation that completed before it began", [2], () => {
       let latest = 0
       let latestOf = ""
@@ -169,7 +171,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
             : undefined
         }
       )
-    }, operationEvents),
+    }, operationEvents)),
 
   sometimes({ id: "cluster.storage-write-outcome-unknown", says: "the outcome of an etcd write is unknown",
     each: "kv.returned", recalls: ["kv.invoked"], forgetsAt: ["kv.returned"],

@@ -66,7 +66,10 @@ export class Revisions {
   /** The position of the first revision that is at least `revision`. */
   position(revision: number): number {
     const first = this.#revisions[0]
-    return first === undefined ? 0 : Math.max(0, Math.min(this.#revisions.length, revision - first))
+    let position = first === undefined ? 0 : Math.max(0, Math.min(this.#revisions.length, revision - first))
+    // Another store may skip revisions.
+    while (position > 0 && this.#revisions[position - 1]! >= revision) position--
+    return position
   }
   has(revision: number, key: string): boolean {
     const found = this.at(this.position(revision))

@@ -37,7 +37,7 @@ export const givenIn = (parsed: Given): Given =>
 
 /** The last mode whose selector is met, or else the first. */
 export const selectedMode = (modes: ReadonlyArray<Mode>, given: Given): Mode =>
-  modes.findLast(({ selector }) => selector?.isMet(new Set(Object.keys(given)))) ?? modes[0]!
+  modes.findLast(({ selector }) => selector?.isMet(new Set(Object.keys(given)), given)) ?? modes[0]!
 
 /** Returns a warning for each flag that the mode ignores. Throws BadInput for any other flag of another mode. */
 export const checkForeignFlags = (mode: Mode, modes: ReadonlyArray<Mode>, given: Given): ReadonlyArray<string> => {

@@ -16,6 +16,7 @@ import { type Mode, mode, type ModeContext } from "#properties/harness/engine/mo
 import { modelCheckFlags, workloadFlags as searchFlags } from "#properties/harness/model-check/flags.ts"
 import { scenarioFlags } from "#properties/harness/manifests/run-scenario/flags.ts"
 import { serveFlags } from "#properties/harness/serve/flags.ts"
+import { storeFlags } from "#properties/harness/store/flags.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import type { Report } from "#properties/harness/engine/report/report.ts"
 import { preferSmallHeap } from "#properties/harness/external/server/small-heap.ts"
@@ -103,6 +104,17 @@ export const component: Mode = mode({
   selector: { text: "--without COMPONENT -- COMMAND", isMet: (given) => given.has("without") },
   flags: componentFlags,
   run: async (flags, context) => (await import("#properties/harness/component/run.ts")).checkComponent(flags, context)
+})
+
+export const store: Mode = mode({
+  name: "store",
+  title: "Any store that speaks etcd's API",
+  selector: {
+    text: "--without etcd --clock real -- COMMAND",
+    isMet: (_, values = {}) => values["without"] === "etcd" && values["clock"] === "real"
+  },
+  flags: storeFlags,
+  run: async (flags, context) => (await import("#properties/harness/store/run.ts")).checkStore(flags, context)
 })
 
 export const merge: Mode = mode({

@@ -38,7 +38,15 @@ export const verdictCommands: ReadonlyArray<VerdictCommand> = [
   {
     name: "check",
     description: "Check the simulated cluster, your manifests, your controller or a component under faults",
-    modes: [modes.campaign, modes.workload, modes.crashEachWrite, modes.manifests, modes.controller, modes.component],
+    modes: [
+      modes.campaign,
+      modes.workload,
+      modes.crashEachWrite,
+      modes.manifests,
+      modes.controller,
+      modes.component,
+      modes.store
+    ],
     hiddenFlags: { worker: Flag.String("worker").pipe(Flag.withHidden, Flag.withDefault(undefined)) },
     filesKey: "shard",
     withSettings,

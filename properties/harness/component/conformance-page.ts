@@ -216,6 +216,7 @@ const coverageSection = (packages: ReadonlyArray<PackageShare>): Content => {
 }
 
 const restSection = ({ otherFailures, othersHeld, specUrl }: Conformance): Content =>
+  othersHeld + otherFailures.length > 0 &&
   html`<h2 id="cluster">The rest of the cluster</h2>
     <p>
       The other components were simulated and checked too. Of their properties and statecharts, ${count(othersHeld)}

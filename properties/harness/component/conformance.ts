@@ -34,7 +34,7 @@ const specified: ReadonlySet<string> = new Set([...builtIn, ...recordedOnly].map
 const omittedFacts = ["Replay", "Log", "Saved inputs", "Corpus", "Component", "Coverage", "Suite"]
 
 /** The address of a property within the site of `plimsoll spec`. */
-const addressOf = (id: string): string | undefined =>
+export const addressOf = (id: string): string | undefined =>
   specified.has(id) ? `${pageOf(id.split(".")[0]!)}#${anchors.property(id)}` : undefined
 
 const failureOf = ({ message, runs, steps }: Finding): Row["failure"] => ({ message, runs, steps })
@@ -84,7 +84,7 @@ const rowsOf = ({ findings, plan, tally }: Checked): ReadonlyArray<Row> => {
 }
 
 /** The page is for others, so it shows no directory of this machine. */
-const withoutDirectory = (word: string): string => word.replace(/(?<=^|=)(?:\.{0,2}|~)\/(?:[^/]+\/)*/, "")
+export const withoutDirectory = (word: string): string => word.replace(/(?<=^|=)(?:\.{0,2}|~)\/(?:[^/]+\/)*/, "")
 
 const commandOf = ({ plan: { cast, flags, seed }, tally }: Checked): string => {
   const { about, go, only, require, shard, skip } = flags
@@ -122,6 +122,20 @@ const commandOf = ({ plan: { cast, flags, seed }, tally }: Checked): string => {
   return commandText(["check"], { ...chosen, strict, ...inputs, ...code, command: flags.command.map(withoutDirectory) })
 }
 
+type CommonParts = Pick<Conformance, "facts" | "knownDefects" | "specUrl" | "verdict" | "version">
+
+/** The parts of the page that follow from the report alone. */
+export const commonParts = (report: Report, specUrl: string): CommonParts => {
+  const { reasons, sentence, verdict } = conclude(report)
+  return {
+    version,
+    specUrl: specUrl.replace(/\/?$/, "/"),
+    verdict: { word: verdictWords[verdict], sentence, reasons: reasons.map(({ message }) => message) },
+    facts: report.facts.filter(([label]) => !omittedFacts.includes(label)),
+    knownDefects: report.knownDefects ?? []
+  }
+}
+
 export const conformanceOf = (report: Report, checked: Checked, specUrl: string): Conformance => {
   const { cast, flags } = checked.plan
   const rows = rowsOf(checked)
@@ -131,15 +145,11 @@ export const conformanceOf = (report: Report, checked: Checked, specUrl: string)
   const otherFailures = otherFailuresOf(checked, own)
   const isListed = (id: string): boolean => own.has(id) || otherFailures.some((row) => row.id === id)
   const others = report.claims.filter(({ id, kind }) => !isListed(id) && kind !== "sometimes")
-  const { reasons, sentence, verdict } = conclude(report)
   return {
+    ...commonParts(report, specUrl),
     component: specifiedName(cast.replaced).replace(",", " and "),
     programs: checked.program.adapters ?? ownPrograms,
-    version,
-    specUrl: specUrl.replace(/\/?$/, "/"),
-    verdict: { word: verdictWords[verdict], sentence, reasons: reasons.map(({ message }) => message) },
     command: commandOf(checked),
-    facts: report.facts.filter(([label]) => !omittedFacts.includes(label)),
     packages: checked.coverage?.packages ?? [],
     cases: caseRows(checked.plan.suite, checked.suite),
     rows,
@@ -148,24 +158,21 @@ export const conformanceOf = (report: Report, checked: Checked, specUrl: string)
       says,
       isRequired: flags.require.includes(name)
     })),
-    knownDefects: report.knownDefects ?? [],
     othersHeld: others.filter((claim) => statusOf(claim, report.findings) === "held").length,
     otherFailures
   }
 }
 
-/** Writes the page of a campaign, and adds its path to the report. One given run says too little for such a page. */
-export const withConformancePage = (
+/** Writes a page, and adds its path to the report. Without `specUrl`, it writes the specification too. */
+export const withPage = (
   report: Report,
-  checked: Checked,
+  { name, specUrl }: { readonly name: string; readonly specUrl: string | undefined },
+  contentFor: (specUrl: string) => Conformance,
   { out, progress, signal }: ModeContext
 ): Report => {
-  const { flags, given, shard } = checked.plan
-  if (given !== undefined) return report
-  const name = shard.count === 1 ? "conformance" : `conformance-${shard.index}-of-${shard.count}`
-  const conformance = knownSecrets.maskAll(conformanceOf(report, checked, flags.specUrl ?? specDirectory))
+  const conformance = knownSecrets.maskAll(contentFor(specUrl ?? specDirectory))
   const page = writePage(out.pathsFor(name).page, (path) => writeText(path, conformancePage(conformance)))
-  if (page !== undefined && flags.specUrl === undefined && !signal.aborted) {
+  if (page !== undefined && specUrl === undefined && !signal.aborted) {
     progress.update(1, "writing the specification")
     const directory = join(out.path, specDirectory)
     writtenIfPossible(directory, () => writeExport(directory, specFiles()))
@@ -175,4 +182,12 @@ export const withConformancePage = (
     facts: [...report.facts, ...optionalRow("Conformance", page)],
     json: (conclusion) => ({ ...report.json(conclusion), conformancePage: page })
   }
+}
+
+/** One given run says too little for such a page. */
+export const withConformancePage = (report: Report, checked: Checked, context: ModeContext): Report => {
+  const { flags, given, shard } = checked.plan
+  if (given !== undefined) return report
+  const name = shard.count === 1 ? "conformance" : `conformance-${shard.index}-of-${shard.count}`
+  return withPage(report, { name, specUrl: flags.specUrl }, (url) => conformanceOf(report, checked, url), context)
 }

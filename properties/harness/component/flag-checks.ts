@@ -31,7 +31,10 @@ export const refuseRealTime = (flags: ComponentFlags, whyReal: string): void => 
 
 /** Throws BadInput unless the program, and its older version, can run on simulated machines. */
 export const requireMachines = ({ command, whyReal }: Program, older: ReadonlyArray<string> | undefined): void => {
-  if (whyReal !== undefined) refuse(`--without etcd needs virtual time, and the clock is real because ${whyReal}`)
+  if (whyReal !== undefined) {
+    const remedy = "--clock real checks any store, with {port} and {data} in its arguments"
+    refuse(`--without etcd needs virtual time, and the clock is real because ${whyReal}; ${remedy}`)
+  }
   const outdated = [command, older ?? command].find((words) => !hasMachineBinary(words))
   if (outdated !== undefined) refuse(`--without etcd needs ${outdated[0]} built with this version's \`plimsoll build\``)
 }

@@ -17,7 +17,10 @@ export interface SuiteChoice {
 const isIn = ({ feature, group }: Case, name: string): boolean => group === name || feature === name
 
 /** Throws BadInput for a name that the suite lacks. */
-const checkNames = (flags: ComponentFlags, all: ReadonlyArray<Case>): void => {
+export const checkNames = (
+  flags: Pick<ComponentFlags, "case" | "skipGroup" | "without">,
+  all: ReadonlyArray<Pick<Case, "group" | "id">>
+): void => {
   const groups = [...new Set(all.map(({ group }) => group))]
   const known = groups.length === 0 ? `${flags.without} has no suite` : `the groups are ${groups.join(", ")}`
   const group = flags.skipGroup.find((name) => !groups.includes(name))

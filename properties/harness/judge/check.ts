@@ -119,6 +119,13 @@ const checkCluster = async (
   }
 }
 
+/** A trace with a store's watches or requests is not held without a check of linearizability. */
+const storeDoubts = (verdicts: ReadonlyArray<Verdict>): ReadonlyArray<string> => {
+  const isOfStore = verdicts.some(({ id, times }) => (id === "etcd.watch" || id === "etcd.request") && times > 0)
+  const idle = verdicts.find(({ id, times }) => id === "cluster.keys-linearizable" && times === 0)
+  return isOfStore && idle !== undefined ? [`${idle.id}: the trace of a store has no completed operation`] : []
+}
+
 const check = async (
   files: ReadonlyArray<Opened>, allowances: ReadonlyArray<Allowance>, { all, ids, isNarrowed }: Selection,
   options: Reading
@@ -155,7 +162,8 @@ const check = async (
   const unconfirmed = isConfirmed ? []
     : [`${recorded}: the trace records a violation that its events alone do not show; \`plimsoll replay\` reruns it`]
   return {
-    verdicts, lines: checker.lines, notes: facts.notes, undecided: [...checker.undecided(metNeeds), ...unconfirmed],
+    verdicts, lines: checker.lines, notes: facts.notes,
+    undecided: [...checker.undecided(metNeeds), ...unconfirmed, ...isSimulatedRun ? [] : storeDoubts(verdicts)],
     gaps: checker.gaps.map(({ at_ms, why }) => ({ at: timestampOf(at_ms), why })),
     unknownCharts: [...checker.unknownCharts.values()], inputs: facts.accounts.map(({ accounted }) => accounted),
     incomplete: facts.shortfalls, ...isNarrowed ? { isNarrowed } : {},
@@ -180,14 +188,15 @@ const readAgain = (files: ReadonlyArray<Opened>, sink: Sink, options: Reading): 
   return trace ? readTraceInto(trace, facts, sink, () => {}) : readClusterInto(sources, facts, sink, options)
 }
 
-/** Like `judgeFiles`. With `keepsPipes`, a pipe too can be read again. */
+/** Like `judgeFiles`. With `keepsPipes`, a pipe too can be read again. `opened` has the paths, if they are open. */
 export const judgeInput = async (
-  paths: ReadonlyArray<string>, options: Given & { readonly keepsPipes?: boolean }
+  paths: ReadonlyArray<string>,
+  options: Given & { readonly keepsPipes?: boolean; readonly opened?: ReadonlyArray<Opened> }
 ): Promise<Judgement> => {
   const selection = select(allProperties, options, [watchOrder.id])
   const ids = new Set([...Object.keys(charts), ...selection.all.map(({ id }) => id), watchOrder.id, notModelledId])
   const allowances = options.allow === undefined ? [] : readAllowances(options.allow, ids)
-  const opened = await openFiles(paths, options.keepsPipes)
+  const opened = options.opened ?? await openFiles(paths, options.keepsPipes)
   const isAlone = opened.filter(({ form }) => form !== "other").length === 1
   const complete = isAlone ? options.completeTrace : undefined
   const files = await Promise.all(opened.map((file) => complete?.(file) ?? file))

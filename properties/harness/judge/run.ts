@@ -13,6 +13,8 @@ import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import type { Report } from "#properties/harness/engine/report/report.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { releasedName } from "#properties/framework/released-names.ts"
+import { openFiles } from "#properties/harness/judge/read/source.ts"
+import { judgeStore } from "#properties/harness/judge/store/run.ts"
 import { completeTrace } from "#properties/harness/judge/complete-trace.ts"
 
 /** The JSON keys of the builds up to commit 36e60f8f. */
@@ -42,6 +44,8 @@ export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: 
   const { ahead, allow, files, flag, rest } = flags
   if (files.length === 0) throw new BadInput({ message: "judge takes either files or --history FILE" })
   const choice = await loadChoice(flags)
+  const opened = await openFiles(files, true)
+  if (opened.length === 1 && opened[0]!.fileKind === "store history") return judgeStore(opened[0]!.input, flags)
   // The size of a pipe is not known.
   const onProgress = (read: number, size: number): void => {
     if (read > size) progress.update(0, `read ${megabytes(read)} MB`)
@@ -53,7 +57,7 @@ export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: 
     ahead_ms: ahead * 1_000,
     rest_ms: rest * 1_000,
     allow,
-    keepsPipes: true,
+    opened,
     completeTrace,
     onProgress
   })

@@ -3,6 +3,7 @@ import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 
 const fileKinds = {
   trace: ["a trace", "`plimsoll show`, `replay` and `judge` take it"],
+  "store history": ["the history of a store", "`plimsoll judge` takes it"],
   "saved input": ["a saved input", "`plimsoll replay` takes it"],
   "request log": ["the request log of `plimsoll serve`", "`plimsoll replay FILE --to TRACE` takes it"],
   results: ["the results of a campaign", "`plimsoll merge` takes it"],
@@ -44,6 +45,7 @@ const keyPattern = (name: string, value = ""): RegExp =>
 const signatures: ReadonlyArray<readonly [FileKind, ...ReadonlyArray<RegExp>]> = [
   ["request log", /^\{"plimsoll":"requests"/],
   ["trace", keyPattern("plimsoll", "trace")],
+  ["store history", keyPattern("plimsoll", "store-history")],
   ["saved input", keyPattern("plimsoll", "(?:regression|bug)")],
   ["results", keyPattern("plimsoll", "results")],
   ["recording", keyPattern("recording", "\\d")],

@@ -87,7 +87,10 @@ export interface Mode<Specs extends FlagSpecs = FlagSpecs> {
   /** What the mode checks, as a heading of the help. */
   readonly title: string
   /** How a command line selects the mode: "-f FILE". Absent for a command's default mode. */
-  readonly selector?: { readonly text: string; readonly isMet: (given: ReadonlySet<string>) => boolean }
+  readonly selector?: {
+    readonly text: string
+    readonly isMet: (given: ReadonlySet<string>, values?: Readonly<Record<string, FlagValue>>) => boolean
+  }
   readonly flags: Specs
   /** The flags of other modes that an earlier release accepted here. They get a warning, and any other is refused. */
   readonly ignores?: ReadonlyArray<string>

@@ -1,5 +1,5 @@
 /**
- * The part of etcd's gRPC API that the rig uses, which is the same in every release since 3.4. Keys and values are
+ * The part of etcd's gRPC API that Plimsoll uses, which is the same in every release since 3.4. Keys and values are
  * declared as text, which has the same encoding as bytes.
  * Source: etcd-io/etcd api/etcdserverpb/rpc.proto and api/mvccpb/kv.proto, v3.6.8.
  */
@@ -7,16 +7,23 @@ import type { Root } from "protobufjs"
 import { protobuf } from "#impl/http/protobuf/library.ts"
 import type { Method } from "#properties/harness/external/real-etcd/grpc.ts"
 
-const definitions = `
+/** Values that are not UTF-8 need "bytes". */
+type ValueType = "string" | "bytes"
+
+const definitions = (valueType: ValueType): string => `
   syntax = "proto3";
   message Empty {}
   message Header { uint64 memberId = 2; int64 revision = 3; }
   message Acknowledgement { Header header = 1; }
-  message KeyValue { string key = 1; int64 createRevision = 2; int64 modRevision = 3; int64 version = 4; string value =
-5; } 
-  message Range { string key = 1; string rangeEnd = 2; int64 limit = 3; int64 revision = 4; bool serializable = 7; }
-  message RangeResponse { Header header = 1; repeated KeyValue kvs = 2; bool more = 3; }
-  message Put { string key = 1; string value = 2; }
+  message KeyValue {
+    string key = 1; int64 createRevision = 2; int64 modRevision = 3; int64 version = 4; ${valueType} value = 5;
+  }
+  message Range {
+    string key = 1; string rangeEnd = 2; int64 limit = 3; int64 revision = 4; bool serializable = 7;
+    bool keysOnly = 8; bool countOnly = 9;
+  }
+  message RangeResponse { Header header = 1; repeated KeyValue kvs = 2; bool more = 3; int64 count = 4; }
+  message Put { string key = 1; ${valueType} value = 2; int64 lease = 3; }
   message Delete { string key = 1; bool withPrevious = 3; }
   message DeleteResponse { int64 deleted = 2; repeated KeyValue previous = 3; }
   message Operation { oneof request { Range range = 1; Put put = 2; Delete delete = 3; } }
@@ -30,34 +37,49 @@ const definitions = `
   message Txn { repeated Compare compare = 1; repeated Operation success = 2; repeated Operation failure = 3; }
   message TxnResponse { Header header = 1; bool succeeded = 2; repeated Result results = 3; }
   message Compaction { int64 revision = 1; }
+  message Grant { int64 ttl = 1; }
+  message Lease { int64 id = 2; }
 
-  message WatchCreation { string key = 1; string rangeEnd = 2; int64 startRevision = 3; int64 id = 7; }
+  message WatchCreation {
+    string key = 1; string rangeEnd = 2; int64 startRevision = 3; bool withProgress = 4; bool withPrevious = 6;
+    int64 id = 7;
+  }
   message WatchCancellation { int64 id = 1; }
   message Watch { oneof request { WatchCreation create = 1; WatchCancellation cancel = 2; Empty progress = 3; } }
-  message Event { bool isDeletion = 1; KeyValue kv = 2; }
+  message Event { bool isDeletion = 1; KeyValue kv = 2; KeyValue previous = 3; }
   message WatchResponse {
     Header header = 1; int64 id = 2; bool created = 3; bool canceled = 4; int64 compactRevision = 5;
     repeated Event events = 11;
   }
 
-  message StatusResponse { Header header = 1; uint64 leader = 4; }
+  message StatusResponse { Header header = 1; string version = 2; uint64 leader = 4; }
 `
 
 const signatures = {
   range: ["KV/Range", "Range", "RangeResponse"],
   txn: ["KV/Txn", "Txn", "TxnResponse"],
   compact: ["KV/Compact", "Compaction", "Acknowledgement"],
+  grant: ["Lease/LeaseGrant", "Grant", "Lease"],
   watch: ["Watch/Watch", "Watch", "WatchResponse"],
   status: ["Maintenance/Status", "Empty", "StatusResponse"],
   defragment: ["Maintenance/Defragment", "Empty", "Empty"]
 } as const
 
-let root: Root | undefined
+export type MethodName = keyof typeof signatures
 
-export const methodOf = (name: keyof typeof signatures): Method => {
+const roots: Partial<Record<ValueType, Root>> = {}
+
+export const methodOf = (name: MethodName, valueType: ValueType = "string"): Method => {
   const [path, request, response] = signatures[name]
-  root ??= protobuf().parse(definitions).root
-  return { path: `/etcdserverpb.${path}`, request: root.lookupType(request), response: root.lookupType(response) }
+  const root = (roots[valueType] ??= protobuf().parse(definitions(valueType)).root)
+  // The id of a lease has 63 bits.
+  const longs = name === "grant" ? String : Number
+  return {
+    path: `/etcdserverpb.${path}`,
+    request: root.lookupType(request),
+    response: root.lookupType(response),
+    longs
+  }
 }
 
 export interface Acknowledgement {

@@ -9,7 +9,7 @@ import { StreamNotifications } from "#properties/harness/external/real-etcd/stre
 const allWatches = -1
 
 /** The first key after all those with this prefix. */
-const endOf = (prefix: string): string =>
+export const endOf = (prefix: string): string =>
   prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1)
 
 const rangeOf = (key: string, isPrefix = false): object => (isPrefix ? { key, rangeEnd: endOf(key) } : { key })

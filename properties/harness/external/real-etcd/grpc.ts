@@ -2,7 +2,14 @@
  * A gRPC client on a connection to a process on virtual time. The usual library has timers and random back-offs on the
  * host's clock, and cannot take a given stream.
  */
-import { type ClientHttp2Session, type ClientHttp2Stream, connect, constants } from "node:http2"
+import {
+  type ClientHttp2Session,
+  type ClientHttp2Stream,
+  connect,
+  constants,
+  type IncomingHttpHeaders
+} from "node:http2"
+import { unescape } from "node:querystring"
 import type { Duplex } from "node:stream"
 import type { Type } from "protobufjs"
 
@@ -11,6 +18,8 @@ export interface Method {
   readonly path: string
   readonly request: Type
   readonly response: Type
+  /** The type that the response's 64-bit integers get. Default: Number. */
+  readonly longs?: typeof Number | typeof String
 }
 
 export interface GrpcStream<Request> {
@@ -28,6 +37,18 @@ const encode = ({ request }: Method, message: object): Buffer => {
   prefix.writeUInt32BE(bytes.length, 1)
   return Buffer.concat([prefix, bytes])
 }
+
+/** Returns undefined for bytes that are no such message. */
+const decode = ({ longs = Number, response }: Method, bytes: Buffer): object | undefined => {
+  try {
+    return response.toObject(response.decode(bytes), { longs, defaults: true })
+  } catch {
+    return undefined
+  }
+}
+
+const errorIn = ({ "grpc-message": message, "grpc-status": status = "0" }: IncomingHttpHeaders): string | undefined =>
+  status === "0" ? undefined : unescape(String(message || `gRPC status ${status}`))
 
 export class GrpcClient {
   readonly #session: ClientHttp2Session
@@ -50,11 +71,15 @@ export class GrpcClient {
     this.#session.destroy()
   }
 
-  /** The response is undefined if the call has failed. */
-  call<Response>(method: Method, request: object, onEnd: (response: Response | undefined) => void): void {
+  /** The response is undefined if the call has failed. `error` is the server's message, if it sent one. */
+  call<Response>(
+    method: Method,
+    request: object,
+    onEnd: (response: Response | undefined, error?: string) => void
+  ): void {
     let response: Response | undefined
     const onMessage = (message: Response): void => void (response = message)
-    this.#open(method, onMessage, () => onEnd(response))?.end(encode(method, request))
+    this.#open(method, onMessage, (error) => onEnd(response, error))?.end(encode(method, request))
   }
 
   stream<Request extends object, Response>(
@@ -81,25 +106,29 @@ export class GrpcClient {
   #open<Response>(
     method: Method,
     onMessage: (message: Response) => void,
-    onEnd: () => void
+    onEnd: (error?: string) => void
   ): ClientHttp2Stream | undefined {
     if (this.#session.destroyed || this.#session.closed) return undefined
     const headers = { ":method": "POST", ":path": method.path, "content-type": "application/grpc", te: "trailers" }
     const stream = this.#session.request(headers)
+    let error: string | undefined
+    const onStatus = (received: IncomingHttpHeaders): void => void (error ??= errorIn(received))
+    stream.on("response", onStatus).on("trailers", onStatus)
     let unread: Buffer = Buffer.alloc(0)
     stream.on("data", (chunk: Buffer) => {
       unread = Buffer.concat([unread, chunk])
       while (!this.#isClosed && unread.length >= prefix_bytes) {
         const end = prefix_bytes + unread.readUInt32BE(1)
         if (unread.length < end) return
-        const message = method.response.decode(unread.subarray(prefix_bytes, end))
+        const message = decode(method, unread.subarray(prefix_bytes, end))
         unread = unread.subarray(end)
-        onMessage(method.response.toObject(message, { longs: Number, defaults: true }) as Response)
+        if (message === undefined) error = "a response that cannot be decoded"
+        else onMessage(message as Response)
       }
     })
     // An error is followed by "close". A server that has ended its side takes no more requests.
     stream.on("error", () => {}).on("end", () => stream.close())
-    stream.on("close", () => this.#isClosed || onEnd())
+    stream.on("close", () => this.#isClosed || onEnd(error))
     return stream
   }
 }

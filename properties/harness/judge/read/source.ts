@@ -30,7 +30,7 @@ export interface Source extends Opened {
 const expected = "a recording, an audit log, the JSON or YAML output of kubectl get, or a trace"
 const formsByFileKind: ReadonlyMap<FileKind, Form> = new Map([
   ["trace", "trace"], ["recording", "recording"], ["audit log", "audit log"], ["watch", "watch"],
-  ["objects", "snapshot"]
+  ["objects", "snapshot"], ["store history", "trace"]
 ])
 
 const formOfRecord = (value: any): Form | undefined => {

@@ -1,0 +1,37 @@
+/** plimsoll judge, on the history of a store. */
+import { etcdProfile } from "#properties/etcd/store/etcd-profile.ts"
+import { plural } from "#properties/harness/engine/counts.ts"
+import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import type { Input } from "#properties/harness/engine/files/input.ts"
+import type { Report } from "#properties/harness/engine/report/report.ts"
+import type { JudgeFlags } from "#properties/harness/judge/flags.ts"
+import { readHistory } from "#properties/harness/judge/store/file.ts"
+import {
+  claimOf,
+  selectRequirements,
+  storeFinding,
+  StoreTally,
+  undecidedIn
+} from "#properties/harness/judge/store/tally.ts"
+
+export const judgeStore = async (input: Input, flags: JudgeFlags): Promise<Report> => {
+  const unusable = (["allow", "properties", "flag"] as const).find((key) => (flags[key]?.length ?? 0) > 0)
+  if (unusable !== undefined) throw new BadInput({ message: `--${unusable} does not apply to the history of a store` })
+  const { entries, requires } = await readHistory(input)
+  const selected = selectRequirements(flags).filter(
+    (requirement) => !etcdProfile.requirements.includes(requirement) || requires.includes(requirement.id)
+  )
+  const tally = new StoreTally<string>(selected)
+  tally.add(entries, input.name)
+  return {
+    claims: tally.totals.map(claimOf),
+    only: flags.only,
+    findings: tally.totals.flatMap((total) => (total.example ? [storeFinding(total, total.example)] : [])),
+    undecided: undecidedIn(tally.totals),
+    facts: [["Input", `${input.name}: the history of a store, ${plural(entries.length, "entry", "entries")}`]],
+    statistics: { runs: 1, events: entries.length },
+    input: input.name,
+    junit: { suite: `plimsoll judge ${input.name}`, conclusive: { group: "input", name: "plimsoll.input-conclusive" } },
+    json: () => ({})
+  }
+}

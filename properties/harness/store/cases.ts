@@ -1,0 +1,268 @@
+/** The named cases for a store. A case only sends requests, and the requirements judge the responses. */
+import { setTimeout as sleep } from "node:timers/promises"
+import type { KeyRange, Write } from "#properties/etcd/store/history.ts"
+import { type Client, nextPage } from "#properties/harness/store/client.ts"
+import type { Script, Session } from "#properties/harness/store/session.ts"
+import { largeStem } from "#properties/harness/store/values.ts"
+
+export interface StoreCase {
+  readonly id: string
+  readonly group: "writes" | "lists" | "watches" | "progress" | "compactions" | "leases" | "connections" | "restarts"
+  readonly name: string
+  readonly play: Script
+}
+
+const raceRounds = 20
+
+const severalClients = (session: Session): ReadonlyArray<Client> => Array.from({ length: 4 }, () => session.connect())
+
+/** Creates, updates, deletes and re-creates a key. Returns the first and the last revision. */
+const lifeCycle = async (session: Session, name = "web/a"): Promise<{ first: number; last: number }> => {
+  const key = session.key(name)
+  const first = await session.patient.put(key)
+  await session.patient.put(key)
+  await session.patient.delete(key)
+  return { first, last: await session.patient.put(key) }
+}
+
+/** Several clients send the same write at once. */
+const race =
+  (write: (client: Client, key: string, revision: number) => Promise<Write>): Script =>
+  async (session) => {
+    const key = session.key("web/a")
+    const clients = severalClients(session)
+    const watch = session.patient.client.watch(session.range(), await session.patient.put(key))
+    for (let round = 0; round < raceRounds; round++) {
+      const revision = await session.patient.put(key)
+      await Promise.all(clients.map((client) => write(client, key, revision)))
+    }
+    await session.patient.awaitEvent(watch, await session.patient.put(key), { mayEnd: true })
+  }
+
+/** Each of several clients updates a key of its own, and calls `between` after each write. */
+const underLoad = (session: Session, between: (client: Client) => unknown): Promise<unknown> =>
+  Promise.all(
+    severalClients(session).map(async (client, index) => {
+      let revision = 0
+      for (let round = 0; round < 100; round++) {
+        const write = await client.put(session.key(`web/${index}`), revision)
+        revision = write.outcome === "ok" ? write.revision : (write.current?.revision ?? 0)
+        await between(client)
+      }
+    })
+  )
+
+export const storeCases: ReadonlyArray<StoreCase> = [
+  {
+    id: "life-cycle",
+    group: "writes",
+    name: "A key is created, updated, deleted and created again",
+    play: async (session) => void (await lifeCycle(session))
+  },
+  {
+    id: "stale-writes",
+    group: "writes",
+    name: "Writes with an outdated revision fail, and return the current value",
+    play: async (session) => {
+      const { patient } = session
+      const key = session.key("web/a")
+      const old = await patient.put(key)
+      await patient.put(key)
+      await patient.served(() => patient.client.put(key, 0), "ok", "conflict")
+      await patient.served(() => patient.client.put(key, old), "ok", "conflict")
+      await patient.served(() => patient.client.delete(key, old), "ok", "conflict")
+    }
+  },
+  {
+    id: "deleted-key",
+    group: "writes",
+    name: "A deleted key can be neither updated nor deleted",
+    play: async (session) => {
+      const { patient } = session
+      const key = session.key("web/a")
+      const old = await patient.put(key)
+      await patient.delete(key)
+      await patient.served(() => patient.client.put(key, old), "ok", "conflict")
+      await patient.served(() => patient.client.delete(key, old), "ok", "conflict")
+    }
+  },
+  {
+    id: "racing-creations",
+    group: "writes",
+    name: "Only one of several creations of a key succeeds",
+    play: race((client, key, revision) => client.put(`${key}-${revision}`, 0))
+  },
+  {
+    id: "racing-updates",
+    group: "writes",
+    name: "Only one of several updates of a version succeeds",
+    play: race((client, key, revision) => client.put(key, revision))
+  },
+  {
+    id: "racing-deletions",
+    group: "writes",
+    name: "Only one of several deletions of a version succeeds",
+    play: race((client, key, revision) => client.delete(key, revision))
+  },
+  {
+    id: "large-value",
+    group: "writes",
+    name: "A binary value of 1 MiB is stored unchanged",
+    play: async (session) => void (await session.patient.put(session.key("web/a"), { stem: largeStem }))
+  },
+  {
+    id: "similar-keys",
+    group: "lists",
+    name: "A list of one namespace is sorted, and omits namespaces with similar names",
+    play: async (session) => {
+      for (const name of ["web/b", "web/a-1", "web/a", "web/B", "web/a.1", "web-2/a", "web0/a", "we/a"]) {
+        await session.patient.put(session.key(name))
+      }
+      await session.patient.read(session.range("web/"))
+      await session.patient.read(session.range("web/"), { only: "keys" })
+      await session.patient.read(session.range("web/"), { only: "count" })
+      await session.patient.read(session.range("empty/"))
+    }
+  },
+  {
+    id: "pages",
+    group: "lists",
+    name: "All pages of a list show the revision of the first, while the keys change",
+    play: async (session) => {
+      const { patient } = session
+      for (const name of ["a", "b", "b-1", "c", "d"]) await patient.put(session.key(`web/${name}`))
+      const first = await patient.read(session.range(), { limit: 2 })
+      await patient.put(session.key("web/c"))
+      await patient.delete(session.key("web/d"))
+      await patient.put(session.key("web/e"))
+      let range: KeyRange | undefined = nextPage(first)
+      while (range !== undefined) range = nextPage(await patient.read(range, { limit: 2, atRevision: first.revision }))
+    }
+  },
+  {
+    id: "lists-under-load",
+    group: "lists",
+    name: "A list matches its revision while other clients write",
+    play: async (session) => void (await underLoad(session, (client) => client.read(session.range())))
+  },
+  {
+    id: "list-and-watch",
+    group: "watches",
+    name: "Watches of a namespace and of one key continue a list",
+    play: async (session) => {
+      const { patient } = session
+      await patient.put(session.key("web/b"))
+      const { revision } = await patient.read(session.range("web/"))
+      const ranges = [session.range("web/"), { key: session.key("web/a") }]
+      const watches = ranges.map((range) => patient.client.watch(range, revision + 1))
+      await patient.put(session.key("web/a-1"))
+      await patient.put(session.key("web-2/a"))
+      const { last } = await lifeCycle(session)
+      for (const watch of watches) await patient.awaitEvent(watch, last)
+    }
+  },
+  {
+    id: "past-watch",
+    group: "watches",
+    name: "A watch from a past revision delivers old changes, and then new ones",
+    play: async (session) => {
+      const { first } = await lifeCycle(session)
+      const watch = session.patient.client.watch(session.range(), first + 1)
+      await session.patient.awaitEvent(watch, (await lifeCycle(session, "web/b")).last)
+    }
+  },
+  {
+    id: "idle-progress",
+    group: "progress",
+    name: "A watch whose keys do not change reaches the revision of a read",
+    play: async (session) => {
+      if (!session.hasProgress) return
+      const { patient } = session
+      const watch = patient.client.watch(session.range("web/"), await patient.put(session.key("web/a")))
+      await patient.put(session.key("other/a"))
+      await patient.awaitProgress(watch, (await patient.read({ key: session.key("web") })).revision)
+    }
+  },
+  {
+    id: "progress-under-load",
+    group: "progress",
+    name: "A progress notification overtakes no event while clients write",
+    play: async (session) => {
+      if (!session.hasProgress) return
+      const start = await session.patient.put(session.key("web/a"))
+      const watches = severalClients(session).map((client) => client.watch(session.range(), start))
+      await underLoad(session, () => watches.forEach((watch) => watch.requestProgress()))
+      const last = await session.patient.put(session.key("web/a"))
+      for (const watch of watches) await session.patient.awaitEvent(watch, last, { mayEnd: true })
+    }
+  },
+  {
+    id: "compacted-revision",
+    group: "compactions",
+    name: "A list and a watch of a compacted revision miss nothing silently",
+    play: async (session) => {
+      const { patient } = session
+      const { first, last } = await lifeCycle(session)
+      await patient.compact(last)
+      await patient.served(() => patient.client.read(session.range(), { atRevision: first }), "ok", "compacted")
+      const watch = patient.client.watch(session.range(), first + 1)
+      await patient.awaitEvent(watch, await patient.put(session.key("web/a")), { mayEnd: true })
+    }
+  },
+  {
+    id: "two-compactions",
+    group: "compactions",
+    name: "Two API servers compact in turn, and later revisions stay readable",
+    play: async (session) => {
+      const { patient } = session
+      await patient.compact((await lifeCycle(session)).first)
+      const { first, last } = await lifeCycle(session, "web/b")
+      await patient.compact(first)
+      await patient.read(session.range(), { atRevision: last })
+      await patient.awaitEvent(patient.client.watch(session.range(), last), last)
+    }
+  },
+  {
+    id: "expiry",
+    group: "leases",
+    name: "A key is deleted when its lease expires, unless it has a newer lease",
+    play: async (session) => {
+      const { patient } = session
+      const watch = patient.client.watch(session.range(), await patient.put(session.key("web/a")))
+      await patient.putWithLease(session.key("web/renewed"), 2)
+      await patient.putWithLease(session.key("web/renewed"), 3_600)
+      await patient.putWithLease(session.key("web/expiring"), 2)
+      await sleep(2_000)
+      await patient.awaitExpiry(session.key("web/expiring"))
+      await patient.awaitEvent(watch, await patient.put(session.key("web/a")))
+    }
+  },
+  {
+    id: "abandoned-write",
+    group: "connections",
+    name: "A write whose client is gone takes effect completely or not at all",
+    play: async (session) => {
+      const key = session.key("web/a")
+      const revision = await session.patient.put(key)
+      const watch = session.patient.client.watch(session.range(), revision)
+      const client = session.connect()
+      await client.read({ key })
+      await session.whilePaused(() => Promise.all([client.put(key, revision), sleep(100).then(() => client.cut())]))
+      await session.patient.awaitEvent(watch, await session.patient.put(key))
+    }
+  },
+  {
+    id: "restart",
+    group: "restarts",
+    name: "After a kill, the data is there, revisions go on, and a watch resumes",
+    play: async (session) => {
+      const { patient } = session
+      const { first } = await lifeCycle(session)
+      await patient.delete(session.key("web/b"))
+      await session.kill()
+      await session.restart()
+      const watch = patient.client.watch(session.range(), first + 1)
+      await patient.awaitEvent(watch, await patient.put(session.key("web/a")), { mayEnd: true })
+    }
+  }
+]

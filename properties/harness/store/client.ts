@@ -1,0 +1,148 @@
+/**
+ * Sends the requests of kube-apiserver, each once, and records them.
+ * Source: etcd-io/etcd client/v3/kubernetes/client.go, v3.6.8; k8s.io/apiserver pkg/storage/etcd3/compact.go, v0.36.3.
+ */
+import type { EntryOf, KeyRange, Read, Write } from "#properties/etcd/store/history.ts"
+import { Connection } from "#properties/harness/store/connection.ts"
+import type { Journal } from "#properties/harness/store/journal.ts"
+import { bytesOf } from "#properties/harness/store/values.ts"
+import { Watch } from "#properties/harness/store/watch.ts"
+import {
+  compactedError,
+  type RangeResponse,
+  revisionIn,
+  storedOf,
+  type TxnResponse
+} from "#properties/harness/store/wire.ts"
+
+const claimKey = "compact_rev_key"
+
+export type ReadOptions = Partial<Pick<Read, "atRevision" | "limit" | "only">>
+
+export interface PutOptions {
+  /** The start of the value's name. */
+  readonly stem?: string
+  readonly lease?: string
+}
+
+const outcomeOf = (response: TxnResponse | undefined): Write["outcome"] => {
+  if (response === undefined) return "unknown"
+  return response.succeeded ? "ok" : "conflict"
+}
+
+export class Client {
+  readonly name: string
+  connection: Connection
+  readonly #port: number
+  readonly #journal: Journal
+
+  constructor(port: number, journal: Journal) {
+    this.name = journal.name("client ")
+    this.#port = port
+    this.#journal = journal
+    this.connection = new Connection(port, journal)
+  }
+
+  /** Does nothing if the connection is open. Throws RunEnded. */
+  reconnect(): void {
+    this.#journal.ended.throwIfAborted()
+    if (!this.connection.isOpen) this.connection = new Connection(this.#port, this.#journal)
+  }
+
+  cut(): void {
+    this.#journal.add({ type: "cut", client: this.name })
+    this.connection.close()
+  }
+
+  put(key: string, expected: number, { lease, stem = "v" }: PutOptions = {}): Promise<Write> {
+    const value = this.#journal.name(stem)
+    return this.#write({ key, expected, value }, { put: { key, value: bytesOf(value), lease } })
+  }
+
+  delete(key: string, expected: number): Promise<Write> {
+    return this.#write({ key, expected, value: null }, { delete: { key } })
+  }
+
+  async read(range: KeyRange, options: ReadOptions = {}): Promise<Read> {
+    const asked = { ...this.#begin(), ...range, limit: range.end === undefined ? 1 : 0, atRevision: 0, ...options }
+    const { response, ...failure } = await this.connection.call<RangeResponse>("range", {
+      key: asked.key,
+      rangeEnd: asked.end,
+      limit: asked.limit,
+      revision: asked.atRevision,
+      keysOnly: asked.only === "keys",
+      countOnly: asked.only === "count"
+    })
+    const refusal = failure.error === compactedError ? "compacted" : "unknown"
+    return this.#journal.add({
+      type: "read",
+      ...asked,
+      ...failure,
+      outcome: response === undefined ? refusal : "ok",
+      revision: revisionIn(response),
+      items: response?.kvs.map(storedOf) ?? [],
+      count: response?.count ?? 0
+    })
+  }
+
+  watch(range: KeyRange, start: number): Watch {
+    return new Watch(this.connection, this.#journal, range, start)
+  }
+
+  /** `expected` is a version of compact_rev_key. */
+  async claim(expected: number, compactRevision: number): Promise<EntryOf<"claim">> {
+    const asked = { ...this.#begin(), expected }
+    const { response, ...failure } = await this.connection.call<TxnResponse>("txn", {
+      compare: [{ key: claimKey, target: "version", versionIs: expected }],
+      success: [{ put: { key: claimKey, value: Buffer.from(String(compactRevision)) } }],
+      failure: [{ range: { key: claimKey } }]
+    })
+    const found = response?.results[0]?.range?.kvs[0]
+    const result = { outcome: outcomeOf(response), revision: revisionIn(response) }
+    return this.#journal.add({
+      type: "claim",
+      ...asked,
+      ...failure,
+      ...result,
+      ...(found && { version: found.version })
+    })
+  }
+
+  async compact(revision: number): Promise<EntryOf<"compact">> {
+    const asked = { ...this.#begin(), revision }
+    const { response, ...failure } = await this.connection.call("compact", { revision })
+    const isDone = response !== undefined || failure.error === compactedError
+    return this.#journal.add({ type: "compact", ...asked, ...failure, outcome: isDone ? "ok" : "unknown" })
+  }
+
+  #begin(): Pick<Write, "began_ms" | "client"> {
+    return { client: this.name, began_ms: this.#journal.now_ms() }
+  }
+
+  async #write(write: Pick<Write, "expected" | "key" | "value">, operation: object): Promise<Write> {
+    const { expected, key } = write
+    const asked = { type: "write", ...this.#begin(), ...write } as const
+    const { response, ...failure } = await this.connection.call<TxnResponse>("txn", {
+      compare: [{ key, target: "mod", modIs: expected }],
+      success: [operation],
+      failure: expected === 0 ? [] : [{ range: { key } }]
+    })
+    const result = { ...asked, ...failure, outcome: outcomeOf(response), revision: revisionIn(response) }
+    if (result.outcome !== "conflict" || expected === 0) return this.#journal.add(result)
+    const kvs = response!.results[0]?.range?.kvs
+    if (kvs !== undefined) return this.#journal.add({ ...result, current: kvs[0] ? storedOf(kvs[0]) : null })
+    return this.#journal.add({
+      ...asked,
+      outcome: "unknown",
+      revision: 0,
+      error: "a conflict without the requested read"
+    })
+  }
+}
+
+/** The range of the page after this one, or undefined after the last. */
+export const nextPage = ({ count, end, items, key }: Read): KeyRange | undefined => {
+  const last = items.at(-1)?.key
+  if (last === undefined || end === undefined || last < key || count <= items.length) return undefined
+  return { key: `${last}\0`, end }
+}

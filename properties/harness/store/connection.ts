@@ -1,0 +1,83 @@
+/** One connection to the store. A broken connection stays broken, and its calls fail. */
+import { connect } from "node:net"
+import { Duplex } from "node:stream"
+import { type MethodName, methodOf } from "#properties/harness/external/real-etcd/api.ts"
+import { GrpcClient, type GrpcStream } from "#properties/harness/external/real-etcd/grpc.ts"
+import type { Journal } from "#properties/harness/store/journal.ts"
+import { loopback } from "#properties/harness/store/process.ts"
+
+/** A store that is silent for this long may be starved by a busy host, so the run is inconclusive. */
+export const silence_s = 60
+
+export interface Reply<Response> {
+  readonly response?: Response
+  readonly error?: string
+}
+
+/**
+ * Given a socket, Node's HTTP/2 session reads it natively, and runs promise callbacks while it parses a frame. Node can
+ * abort if such a callback closes a stream (nodejs/node#38964). With any other duplex, the callbacks run after the
+ * parser has returned.
+ */
+const dial = (port: number): Duplex => {
+  const socket = connect(port, loopback).setNoDelay()
+  const duplex = new Duplex({
+    read: () => {},
+    write: (chunk: Buffer, _encoding, done) => void socket.write(chunk, done),
+    final: () => void socket.destroy(),
+    destroy: (_error, done) => {
+      socket.destroy()
+      done()
+    }
+  })
+  socket.on("data", (chunk) => duplex.push(chunk))
+  socket.on("error", () => {}).on("close", () => duplex.destroy())
+  return duplex
+}
+
+export class Connection {
+  isOpen = true
+  readonly #grpc: GrpcClient
+  readonly #journal: Journal
+  readonly #onClose = new Set<() => void>()
+
+  constructor(port: number, journal: Journal) {
+    this.#journal = journal
+    this.#grpc = new GrpcClient(dial(port), () => this.close())
+  }
+
+  /** Throws RunEnded if the run has ended before the call. */
+  call<Response>(method: MethodName, request: object): Promise<Reply<Response>> {
+    this.#journal.ended.throwIfAborted()
+    return new Promise((resolve) => {
+      const giveUp = (): void => this.#journal.end(`the store did not answer a ${method} request within ${silence_s} s`)
+      const timer = setTimeout(giveUp, silence_s * 1_000)
+      const finish = (reply: Reply<Response>): void => {
+        clearTimeout(timer)
+        this.#onClose.delete(fail)
+        resolve(reply)
+      }
+      const fail = (): void => finish({})
+      if (!this.isOpen) return fail()
+      this.#onClose.add(fail)
+      this.#grpc.call<Response>(methodOf(method, "bytes"), request, (response, error) => {
+        if (error !== undefined) finish({ error })
+        else finish(response === undefined ? {} : { response })
+      })
+    })
+  }
+
+  watch<Response>(onResponse: (response: Response) => void, onEnd: () => void): GrpcStream<object> {
+    this.#onClose.add(onEnd)
+    if (!this.isOpen) onEnd()
+    const afterParser = (response: Response): void => queueMicrotask(() => onResponse(response))
+    return this.#grpc.stream(methodOf("watch", "bytes"), afterParser, onEnd)
+  }
+
+  close(): void {
+    this.isOpen = false
+    this.#grpc.close()
+    for (const notify of this.#onClose) notify()
+    this.#onClose.clear()
+  }
+}

@@ -1,0 +1,25 @@
+/** The flags of `check --without etcd --clock real -- COMMAND`. */
+import { componentFlags } from "#properties/harness/component/flags.ts"
+import { defaulted, integer, list, number, toggle, type ValuesOf } from "#properties/harness/engine/mode/mode.ts"
+import { command } from "#properties/harness/engine/mode/shared-flags.ts"
+
+const { clock, failFast, minutes, only, seed, skip, skipGroup, specUrl, without } = componentFlags
+
+export const storeFlags = {
+  command: command("the store, with {port} for its port, {data} for a new directory, and {port2} for a further port"),
+  runs: integer("Number of runs after the suite (default without --minutes: 10)", 0),
+  examples: toggle("Play the suite; --no-examples omits it", true),
+  require: list("Also require this optional profile: etcd"),
+  waitSeconds: defaulted(number("How long a store that answers requests may owe an event or a result", 0.1), 10),
+  without,
+  clock,
+  case: componentFlags.case,
+  skipGroup,
+  specUrl,
+  seed,
+  minutes,
+  failFast,
+  only,
+  skip
+}
+export type StoreFlags = ValuesOf<typeof storeFlags>
