@@ -7,7 +7,18 @@ import type { Request } from "#impl/ports/api.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { ProgramRules } from "#model/objects/programs/settings.ts"
 
+/** A list or a watch of a resource that the cluster does not have. */
+export interface UnservedList {
+  readonly apiVersion: string
+  readonly plural: string
+  readonly client: string
+  readonly isOfInformer: boolean
+}
+
 export interface Backend {
+  /** True if the resources that the next release's components need are served, without objects. */
+  readonly servesNextRelease?: boolean | undefined
+  readonly onUnserved?: ((list: UnservedList) => void) | undefined
   /** Present if the clients are on virtual time. */
   readonly host?: SimulatedHost | undefined
   /** By "NAME.NAMESPACE.svc:PORT": the loopback port of the process that answers a Service's webhooks. */

@@ -16,7 +16,7 @@ export interface Call {
   readonly signal: AbortSignal
 }
 
-/** An object in the negotiated media type, or plain text that is sent as it is produced. */
+/** An object in the negotiated media type, or text, by default plain, that is sent as it is produced. */
 export type Reply =
   | { readonly code: number; readonly object: object }
-  | { readonly text: AsyncIterable<string> | Iterable<string> }
+  | { readonly text: AsyncIterable<string> | Iterable<string>; readonly mediaType?: string }

@@ -24,6 +24,7 @@ import { encodeProtobuf, encodeWatchEvent } from "#impl/http/protobuf/encode.ts"
 import { invalidRequest, notAcceptable, Refusal } from "#impl/http/refusals.ts"
 import { requestOf } from "#impl/http/requests.ts"
 import { type Accepted, eventIn, type Form, listIn, negotiate, objectIn, protobufType } from "#impl/http/responses.ts"
+import { unservedAt } from "#impl/http/unserved.ts"
 import { podBindingPath, storedRequest, withViews } from "#impl/http/views.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { ApiObject } from "#model/kinds.ts"
@@ -77,6 +78,7 @@ class Exchange {
     if (document !== undefined && method !== "GET") throw new Refusal(methodNotAllowed)
     if (document !== undefined) return this.#send(200, document, isAggregated ? aggregated : mediaType)
     const computed = componentStatusAt(call, as === "Table") ?? podMetricsAt(call) ?? cloudCallAt(call)
+      ?? unservedAt(call, resources)
     return computed === undefined ? this.#forward(call, as) : this.#reply(await computed)
   }
 
@@ -123,7 +125,7 @@ class Exchange {
       const hasTable = "kind" in reply.object && reply.object.kind === "Table"
       return this.#send(reply.code, reply.object, negotiate(accept, hasTable).mediaType)
     }
-    this.#response.writeHead(200, { "content-type": "text/plain" }).write("")
+    this.#response.writeHead(200, { "content-type": reply.mediaType ?? "text/plain" }).write("")
     for await (const text of reply.text) this.#response.write(text)
     this.#response.end()
   }

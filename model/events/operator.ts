@@ -16,7 +16,9 @@ export const OperatorEvent = [
   /** Plimsoll injected a fault into a client's requests or its process. */
   Schema.Struct({ type: Schema.tag("operator.faulted"), fault: Schema.String }),
   /** The process cannot follow the cluster: it has no open watch, it was stopped, or the host stalled. */
-  Schema.Struct({ type: Schema.tag("operator.interrupted"), cause: Schema.String, ...ofProcess }),
+  Schema.Struct({ type: Schema.tag("operator.interrupted"), cause: Schema.String, ...ofProcess,
+    /** The process keeps asking for this resource, which the cluster does not serve. */
+    unserved: Schema.optionalKey(Schema.String) }),
   /** The interruption with this cause is over. */
   Schema.Struct({ type: Schema.tag("operator.continued"), cause: Schema.String, ...ofProcess }),
   /** The controller violated the property `id`. The comparison with the reference trial happened outside this run. */

@@ -2,6 +2,7 @@
 import { expect, it } from "vitest"
 import { epoch_ms } from "#model/limits.ts"
 import { timeOf } from "#model/objects/time.ts"
+import { externalActor } from "#properties/framework/history/clients.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 /** By then, every view has the objects that were written at the start. */
@@ -246,4 +247,26 @@ const cases: Array<Case> = [
 it.each(cases)("%s reports: %s", (id, message, trace) => {
   expect(trace(true).check(id)).toBe("held")
   expect(trace(false).check(id)).toContain(message)
+})
+
+it("a deletion out of order is the change of 1.37 only for an unavailable pod of a Parallel rollout", () => {
+  const outcome = (status: object, spec: object = {}) => {
+    const { metadata, ...set } = statefulSet(2)
+    const rolling = { ...set.spec, podManagementPolicy: "Parallel", updateStrategy: { type: "RollingUpdate" }, ...spec }
+    return new Outcomes({ isExternal: true })
+      .led()
+      .put(0, "statefulsets", {
+        ...set,
+        metadata,
+        spec: rolling,
+        status: { observedGeneration: 1, updateRevision: "web-new" }
+      })
+      .put(0, "pods", member(0, status), member(1, unready))
+      .write(late_ms, "delete", "pods", terminating(member(0, status)), externalActor)
+      .check("stateful-set.ordered-deletion")
+  }
+  expect(outcome(unready)).toBe("unavailable-pods-updated-first")
+  expect(outcome(running)).toContain("No view")
+  expect(outcome(unready, { podManagementPolicy: "OrderedReady" })).toContain("No view")
+  expect(outcome(unready, { updateStrategy: { type: "OnDelete" } })).toContain("No view")
 })

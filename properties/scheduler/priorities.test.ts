@@ -123,6 +123,16 @@ it("a failed binding is repeated after a backoff", () => {
   expect(outcome(500)).toContain("501 ms after it had failed")
 })
 
+it("only the three quick retries of 1.37 are named as its change", () => {
+  const outcome = (...waits_ms) =>
+    waits_ms
+      .reduce((trace, wait_ms) => trace.wait(wait_ms).failToBind("p"), cluster().pod("p").failToBind("p"))
+      .check("failed-binding-backs-off")
+  expect(outcome(10, 50, 250)).toBe("binding-retried")
+  expect(outcome(10, 10)).toContain("after it had failed")
+  expect(outcome(10, 50, 250, 250)).toContain("after it had failed")
+})
+
 it("a preemptor that stays pending is a known defect only if its victim's namesake was marked", () => {
   const vacated = () => preemptor(full()).reject("p", "a").remove("low")
   const conditions = [{ type: "DisruptionTarget", status: "True", reason: "PreemptionByScheduler" }]

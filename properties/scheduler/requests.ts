@@ -12,7 +12,13 @@ export interface PodRequest {
   /** Equal for two requests of the same process. */
   readonly process: string
   /** It may come after the current event. A request without a response has failed too. */
-  end?: { readonly seq: number; readonly at_ms: number; readonly hasFailed: boolean }
+  end?: {
+    readonly seq: number
+    readonly at_ms: number
+    readonly hasFailed: boolean
+    /** The server was not reached, or answered with 500 or 503. */
+    readonly isTransient: boolean
+  }
 }
 
 export class SchedulerRequests {
@@ -90,7 +96,9 @@ export class SchedulerRequests {
     if (event.type === "request.unreached") this.#unreached_ms.set(seq, at_ms)
     if (open === undefined) return
     this.#open.delete(id)
-    open.end = { seq, at_ms, hasFailed: event.type !== "request.answered" || event.code >= 300 }
+    const isTransient =
+      event.type === "request.answered" ? [500, 503].includes(event.code) : event.type === "request.unreached"
+    open.end = { seq, at_ms, isTransient, hasFailed: event.type !== "request.answered" || event.code >= 300 }
   }
 
   /** The requests about the pods with this key, oldest first. */

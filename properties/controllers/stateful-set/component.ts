@@ -26,7 +26,7 @@ import type { Component, Postponement } from "#properties/framework/specificatio
 import { retryBackoff } from "#properties/framework/specification/watch.ts"
 
 /** The API server itself removes a pod at once if it has finished or has no node. */
-const isForced = (pod: Pod): boolean =>
+export const isForced = (pod: Pod): boolean =>
   Boolean(pod.spec.nodeName) &&
   !isOver(pod) &&
   pod.spec.terminationGracePeriodSeconds !== 0 &&

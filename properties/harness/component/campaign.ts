@@ -43,7 +43,7 @@ export interface Session {
   readonly play: Play
   readonly context: ModeContext
   readonly tally: Tally
-  /** Aborted at the first violation with --fail-fast. */
+  /** Aborted at the first violation with --fail-fast, and if further runs could decide nothing. */
   readonly failedFast: AbortController
 }
 

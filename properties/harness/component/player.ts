@@ -6,6 +6,7 @@ import type { Fault } from "#model/events/faults.ts"
 import { componentsIn, relays, type Replaced } from "#model/events/replaceable.ts"
 import { scriptChecks } from "#properties/harness/engine/mode/script-checks.ts"
 import { Pairs, type Sighting } from "#properties/harness/engine/campaign/pairs.ts"
+import { AwaitedResources } from "#properties/harness/engine/check/awaited-resources.ts"
 import type { CaseCounts } from "#properties/harness/engine/check/cases.ts"
 import { nondeterminism } from "#properties/harness/engine/check/repetition.ts"
 import type { Choice } from "#properties/harness/engine/check/selection.ts"
@@ -78,6 +79,8 @@ export interface Outcome extends Stalls {
   readonly started_ms: number | undefined
   readonly progress: Progress
   readonly undecided: ReadonlyArray<string>
+  /** The reason among them, if the run ended while the program waited for a resource that is not served. */
+  readonly awaiting?: string | undefined
   readonly requests: number
   readonly lines: number
   readonly simulated_ms: number
@@ -171,6 +174,7 @@ export class Player {
     const { trace } = task
     const milestones: Array<Line> = []
     const pairs = new Pairs()
+    const awaited = new AwaitedResources()
     const log = trace && new ProcessLog(trace.log)
     const prefixes = componentsIn(replaced).map((name) => (commands.length === 1 ? "" : `${name}: `))
     const progress = noProgress()
@@ -193,7 +197,7 @@ export class Player {
         const { chart, event } = line
         if (chart === "run.step" || event.type === "phase.began") milestones.push(line)
         if (event.type === "fault.injected" && isOfProcess(event.fault, replaced)) processFaults++
-        pairs.onEvent(line)
+        for (const follower of [pairs, awaited]) follower.onEvent(line)
         noteProgress(progress, line)
         if (event.type === "operator.continued" && event.cause === noWatch && started_ms === undefined) {
           started_ms = line.at_ms
@@ -214,6 +218,7 @@ export class Player {
       started_ms,
       progress,
       undecided: result.undecided,
+      awaiting: awaited.reasons[0],
       requests: played.requests,
       lines: counts.lines,
       simulated_ms: counts.virtual_ms,

@@ -62,6 +62,8 @@ export class SuiteCampaign {
   #hasWorked = false
   /** How much later the cases begin, for a program that is slow to start. */
   #delay_ms = 0
+  /** Set if the program waits for a resource, which it would do in every other run too. */
+  #awaiting: string | undefined
 
   constructor(plan: Plan, { context, failedFast, play, tally }: Session) {
     const { cast, flags, shard, suite } = plan
@@ -88,7 +90,7 @@ export class SuiteCampaign {
     const hasTime = cast.clock === "virtual" || left_ms >= run_min_ms
     this.#showProgress()
     if (hasTime) await this.#runs.run((turn, signal) => this.#playTurn(turn, signal), stop)
-    const unplayed = skipped(this.#whyStopped(), false)
+    const unplayed = skipped(this.#awaiting ?? this.#whyStopped(), this.#awaiting !== undefined)
     const ofShard = suite.cases.filter((one) => this.#cases.has(one))
     return {
       results: new Map(ofShard.map((one) => [one, this.#results.get(one) ?? unplayed])),
@@ -132,6 +134,8 @@ export class SuiteCampaign {
     )
     if (outcome === undefined) return
     this.#hasWorked = true
+    this.#awaiting ??= outcome.awaiting
+    if (this.#awaiting !== undefined) this.#failedFast.abort()
     const isRepeated = !outcome.isInterrupted && this.#repeatsIfDisturbed(turn, outcome, delay_ms)
     const hasFailure = !isRepeated && (await this.#judge(turn, outcome, signal))
     for (const file of hasFailure ? [] : [outcome.trace, outcome.log])

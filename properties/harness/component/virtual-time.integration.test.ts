@@ -130,3 +130,25 @@ it("the suite fails the cases that a scheduler gets wrong, and lists what it ski
   const rows = readFileSync(conformancePage, "utf8").split("<tr ")
   expect(rows.find((row) => row.startsWith(`id="${hostPorts[0].id}"`))).toContain(">failed<")
 })
+
+it("a program that waits for a resource is not blamed, and one that needs a resource of 1.37 gets it", async () => {
+  const listing = (path) => check("listing", "-f", saved, "--", probe, "careful", path)
+  const { report, status } = await listing("/apis/example.com/v1/widgets")
+  expect([status, report.findings]).toEqual([5, []])
+  expect(report.sentence).toContain("waits for widgets of example.com/v1")
+  expect((await listing("/apis/resource.k8s.io/v1/devicetaintrules")).status).toBe(0)
+  const suite = await check(
+    "listing",
+    "--case",
+    "at-rest",
+    "--jobs",
+    "1",
+    "--spec-url",
+    "spec",
+    "--",
+    probe,
+    "careful",
+    "/api/v1/widgets"
+  )
+  expect([suite.status, suite.report.sentence]).toEqual([5, expect.stringContaining("waits for widgets of v1")])
+})

@@ -1,4 +1,5 @@
 // A small scheduler for tests. It binds each pod to worker-1, or with the argument "careful" to the node that it selects.
+// A second argument is a path that it must list first.
 package main
 
 import (
@@ -66,11 +67,22 @@ func schedule(isCareful bool) {
 	}
 }
 
+// awaitList returns once it can list the path. Like a program with several informers, it has an open watch meanwhile.
+func awaitList(path string) {
+	send("GET", "/api/v1/namespaces?watch=true", "")
+	for send("GET", path+"?resourceVersion=0", "").StatusCode != http.StatusOK {
+		time.Sleep(time.Second)
+	}
+}
+
 func main() {
 	authority, _ := base64.StdEncoding.DecodeString(setting("certificate-authority-data"))
 	authorities := x509.NewCertPool()
 	authorities.AppendCertsFromPEM(authority)
 	client = &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: authorities}}}
+	if len(os.Args) > 2 {
+		awaitList(os.Args[2])
+	}
 	for {
 		schedule(len(os.Args) > 1 && os.Args[1] == "careful")
 		time.Sleep(time.Second)

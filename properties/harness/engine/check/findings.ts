@@ -1,4 +1,4 @@
-/** Completes what a monitor reports, and finds the foreign write, known defect or field that exempts it. */
+/** Completes what a monitor reports, and finds the foreign write, known defect, change or field that exempts it. */
 import type { Line } from "#model/events.ts"
 import { actorAt, objectsAt } from "#properties/framework/event-objects.ts"
 import type { History } from "#properties/framework/history.ts"
@@ -11,6 +11,7 @@ import { subjectInText } from "#properties/harness/engine/check/message-subject.
 import { keyOfObligation, type Monitor } from "#properties/harness/engine/check/monitor.ts"
 import { foreignWrite, type ReleasedObjects } from "#properties/harness/engine/check/released-objects.ts"
 import { type Cause, notModelled, UnmodelledFields } from "#properties/harness/engine/check/unmodelled-fields.ts"
+import { changeBehind } from "#properties/next-release.ts"
 
 export class Findings {
   readonly fields = new UnmodelledFields()
@@ -46,6 +47,7 @@ export class Findings {
     if (this.#released.covers(property, objects, this.#history.now, line?.seq)) return foreignWrite
     return (
       this.#defectOf(monitor, { id: property.id, objects, field, decision, line }) ??
+      (line && changeBehind(property.id, line, this.#history)) ??
       this.#fieldOf(monitor, objects, line?.at_ms ?? this.#history.at_ms)
     )
   }

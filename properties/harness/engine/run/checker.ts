@@ -1,6 +1,7 @@
 /** Passes the events of a run to the monitors and the charts in batches, and collects the violations. */
 import type { Line } from "#model/events.ts"
 import type { Replaceable } from "#model/events/replaceable.ts"
+import { AwaitedResources } from "#properties/harness/engine/check/awaited-resources.ts"
 import { internalFailure } from "#properties/harness/engine/check/internal-failures.ts"
 import { Monitors, type Reporting } from "#properties/harness/engine/check/monitors.ts"
 import { Replacement } from "#properties/harness/engine/check/replacement.ts"
@@ -29,6 +30,7 @@ export class Checker {
   readonly #onChecked: (line: Line) => void
   readonly #isBySubject: boolean
   readonly #found = new Map<string, Broken>()
+  readonly #awaited = new AwaitedResources()
   readonly #chartCauses = new Set<Cause>()
 
   /** `onChecked` receives each event up to the violating one. */
@@ -62,7 +64,8 @@ export class Checker {
   get undecided(): ReadonlyArray<string> {
     const all = [this.monitors, ...this.replacements.map(({ monitors }) => monitors)]
     const causes = [...all.flatMap(({ fieldCauses }) => fieldCauses), ...this.#chartCauses]
-    return [...this.monitors.undecided, ...new Set(causes.filter(({ holder }) => !holder.isWaived).map(causeText))]
+    return [...this.#awaited.reasons, ...this.monitors.undecided,
+      ...new Set(causes.filter(({ holder }) => !holder.isWaived).map(causeText))]
   }
 
   /** True for a property that only delays the end of the run. */
@@ -87,6 +90,7 @@ export class Checker {
       const line = lines[i]!
       this.checked++
       this.#onChecked(line)
+      this.#awaited.onEvent(line)
       for (; broken[next]?.line === line; next++) this.add(broken[next]!)
       this.#conforms(line)
     }
@@ -97,7 +101,7 @@ export class Checker {
   add(broken: Broken): void {
     const subject = this.#isBySubject ? broken.objects[0] : undefined
     const key = `${broken.kind} ${broken.id} ${subject?.namespace || subject?.name}`
-    if (this.#found.has(key)) return
+    if (this.#found.has(key) || this.#awaited.excuses(broken)) return
     this.#found.set(key, this.core_ms === undefined ? broken : { ...broken, core_ms: this.core_ms })
   }
 

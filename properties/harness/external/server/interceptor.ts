@@ -89,6 +89,12 @@ export class Interceptor implements Backend {
   get webhookAgent(): Backend["webhookAgent"] {
     return this.#cluster.webhookAgent
   }
+  get servesNextRelease(): Backend["servesNextRelease"] {
+    return this.#cluster.servesNextRelease
+  }
+  get onUnserved(): Backend["onUnserved"] {
+    return this.#cluster.onUnserved
+  }
   get watches(): ReadonlyArray<OpenWatch> {
     return [...this.#watches]
   }
@@ -101,6 +107,7 @@ export class Interceptor implements Backend {
   forReplica(replica: number): Backend {
     const { advance, committed, givenLog, host, now_ms, programs, resources, webhookAgent, webhookPorts } = this
     return { advance, committed, givenLog, host, now_ms, programs, resources, webhookAgent, webhookPorts,
+      onUnserved: this.onUnserved,
       send: (userAgent, request, onMail) => this.send(userAgent, request, onMail, replica) }
   }
 

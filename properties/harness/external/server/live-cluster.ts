@@ -9,7 +9,7 @@ import { setImmediate } from "node:timers/promises"
 import { Schema } from "effect"
 import type { CallResult, WatchMail } from "#impl/client/transport.ts"
 import { type ApiResource, builtInApiResource, customApiResources } from "#impl/http/api-resources.ts"
-import type { Backend } from "#impl/http/backend.ts"
+import type { Backend, UnservedList } from "#impl/http/backend.ts"
 import { callWebhook } from "#impl/http/webhook-client.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { Line } from "#model/events.ts"
@@ -37,6 +37,7 @@ import { isChange } from "#properties/framework/history.ts"
 import { type Clock, realClock } from "#properties/harness/external/server/clock.ts"
 import type { Simulation } from "#properties/harness/external/virtual-time/simulation.ts"
 import { ClientNotes } from "#properties/harness/external/server/client-notes.ts"
+import { UnservedResources } from "#properties/harness/external/server/unserved-resources.ts"
 import type { Stage } from "#properties/harness/external/virtual-time/machines.ts"
 
 /**
@@ -104,6 +105,7 @@ export class LiveCluster implements Backend {
   readonly #custom = new Map<string, ReadonlyArray<ApiResource>>()
   #resources: ReadonlyArray<ApiResource>
   readonly #committed = new Map<string, Map<string, ApiObject>>()
+  readonly #unserved = new UnservedResources()
   readonly #waiting = new Map<number, Waiting>()
   /** The open watches of the clients that may be the replacement of a component, and the relay of each. */
   readonly #watches = new Map<number, Relay | undefined>()
@@ -167,11 +169,25 @@ export class LiveCluster implements Backend {
     return this.#options.webhookAgent
   }
 
+  get servesNextRelease(): boolean {
+    return this.#isReplaced
+  }
+
+  /** A user's controller may list an optional resource at every sync, so only its informers count. */
+  readonly onUnserved = (list: UnservedList): void => {
+    const isOfController = this.#options.input.script !== undefined && list.isOfInformer
+    if (!(this.#isReplaced || isOfController) || list.client.startsWith("kubectl")) return
+    const event = this.#unserved.onRefused(list, this.#readClock())
+    if (event !== undefined) this.note(event)
+  }
+
   /** For a backend that sends the requests of one process in its own way. */
   get readingBackend(): Omit<Backend, "send"> {
     return {
       host: this.host,
       programs: this.programs,
+      servesNextRelease: this.servesNextRelease,
+      onUnserved: this.onUnserved,
       resources: () => this.resources(),
       committed: (resource) => this.committed(resource),
       now_ms: () => this.now_ms(),
@@ -375,6 +391,9 @@ export class LiveCluster implements Backend {
     this.#cancelTimer?.()
     try {
       if (input !== undefined) this.#add(input)
+      for (const event of this.#unserved.takeEnded(this.#now_ms)) {
+        this.#add({ type: "event", at_ms: this.#now_ms, event })
+      }
       this.#run.advanceTo(input?.at_ms ?? this.#readClock())
       if (this.#now_ms - this.#checked_ms >= this.#checkEvery_ms) this.#report()
     } catch (error) {
@@ -400,6 +419,7 @@ export class LiveCluster implements Backend {
     this.#options.files.addEvent(line)
     this.#options.onEvent?.(line)
     const { event } = line
+    if (event.type === "operator.started") this.#unserved.onProcessStarted()
     if (!isChange(event)) return
     const objects = this.#committed.get(event.resource) ?? new Map<string, ApiObject>()
     const key = event.key.slice(`/registry/${event.resource}/`.length)
@@ -411,5 +431,6 @@ export class LiveCluster implements Backend {
     if (event.type === "object.deleted") this.#custom.delete(definition.metadata.name)
     else this.#custom.set(definition.metadata.name, customApiResources(definition))
     this.#resources = [...this.#builtIn, ...[...this.#custom.values()].flat()]
+    this.#unserved.onServed(this.#resources)
   }
 }

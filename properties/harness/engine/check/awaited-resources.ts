@@ -1,0 +1,32 @@
+/** A program that waits for a resource that is not served cannot be blamed for work that it leaves undone. */
+import type { Line } from "#model/events.ts"
+import type { Broken } from "#properties/harness/engine/check/violation.ts"
+
+/** The outcomes of a case or a scenario, and the exit of a program whose caches do not sync. */
+const followsFromWaiting = /^(case|expect)\.|^operator\.keeps-running$/
+
+export class AwaitedResources {
+  /** By the cause of the interruption. */
+  readonly #awaited = new Map<string, string>()
+  readonly #excusing = new Set<string>()
+
+  /** Why the run is inconclusive. */
+  get reasons(): ReadonlyArray<string> {
+    const names = new Set([...this.#excusing, ...this.#awaited.values()])
+    return Array.from(names, (name) => `the program waits for ${name}, which the simulated cluster does not serve`)
+  }
+
+  onEvent({ event }: Line): void {
+    if (event.type === "operator.continued") this.#awaited.delete(event.cause)
+    else if (event.type === "operator.interrupted" && event.unserved !== undefined) {
+      this.#awaited.set(event.cause, event.unserved)
+    }
+  }
+
+  /** A write that breaks a rule is still a violation. */
+  excuses({ id, kind }: Pick<Broken, "id" | "kind">): boolean {
+    if (kind !== "liveness" && !followsFromWaiting.test(id)) return false
+    for (const name of this.#awaited.values()) this.#excusing.add(name)
+    return this.#awaited.size > 0
+  }
+}

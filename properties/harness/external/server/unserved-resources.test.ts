@@ -1,0 +1,37 @@
+import { expect, it } from "vitest"
+import { AwaitedResources } from "#properties/harness/engine/check/awaited-resources.ts"
+import { UnservedResources } from "#properties/harness/external/server/unserved-resources.ts"
+
+const widgets = { apiVersion: "example.com/v1", group: "example.com", version: "v1", plural: "widgets" }
+const late = { id: "scheduler.binds-promptly", kind: "liveness" }
+
+const refusedAt = (times_ms, unserved = new UnservedResources()) => {
+  const awaited = new AwaitedResources()
+  const pass = (events) => events.forEach((event) => awaited.onEvent({ event }))
+  pass(times_ms.flatMap((at_ms) => unserved.onRefused(widgets, at_ms) ?? []))
+  return { awaited, unserved, pass }
+}
+
+it("a program that retries a list is excused for late work, but not for a wrong write", () => {
+  const { awaited } = refusedAt([0, 0, 900])
+  expect(awaited.excuses(late)).toBe(true)
+  expect(awaited.excuses({ id: "scheduler.binding-allowed", kind: "safety" })).toBe(false)
+  expect(awaited.reasons).toEqual([expect.stringContaining("widgets of example.com/v1")])
+})
+
+it("a probe excuses nothing, and neither does an informer whose definition was deleted", () => {
+  expect(refusedAt([0, 0, 10]).awaited.excuses(late)).toBe(false)
+  const unserved = new UnservedResources()
+  unserved.onServed([widgets])
+  expect(refusedAt([0, 1_000, 2_000], unserved).awaited.excuses(late)).toBe(false)
+})
+
+it.each([
+  [[widgets], 3_000],
+  [[], 70_000]
+])("a wait ends when the resource is served, or the program gives up", (served, now_ms) => {
+  const { awaited, pass, unserved } = refusedAt([0, 1_000, 2_000])
+  unserved.onServed(served)
+  pass(unserved.takeEnded(now_ms))
+  expect([awaited.excuses(late), awaited.reasons]).toEqual([false, []])
+})
