@@ -26,6 +26,8 @@ export const unservedAt = (call: Call, resources: ReadonlyArray<ApiResource>): R
   const [, coreVersion, apiVersion = coreVersion, plural] = collectionPath.exec(path) ?? []
   // /api/v1/namespaces/NAME/status has the form of a collection's path.
   if (method !== "GET" || apiVersion === undefined || plural === undefined || plural === "status") return undefined
+  // An autoscaler asks for a missing metric at every sync, and does not wait for it.
+  if (apiVersion.includes("metrics.k8s.io/")) return undefined
   if (resources.some((one) => one.plural === plural && groupVersionOf(one) === apiVersion)) return undefined
   const isWatch = /^(1|true)$/i.test(query.get("watch") ?? "")
   const next = nextResources.find((one) => one.plural === plural && one.apiVersion === apiVersion)

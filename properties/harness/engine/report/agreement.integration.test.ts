@@ -49,7 +49,19 @@ const searchOf = (file) => {
   }
 }
 
-const withVerdict = [...invocations.filter(givesVerdict), searchOf("broken.yaml"), searchOf("fixed.yaml")]
+const storeWith = (...bugs) => ({
+  name: `a store with the bugs [${bugs.join()}]`,
+  args: "check --without etcd --clock real --case deleted-key --spec-url spec".split(" "),
+  command: [process.execPath, packageFile("properties/testing/small-store.ts"), "{port}", "{data}", ...bugs]
+})
+
+const withVerdict = [
+  ...invocations.filter(givesVerdict),
+  searchOf("broken.yaml"),
+  searchOf("fixed.yaml"),
+  storeWith(),
+  storeWith("deletes-twice")
+]
 
 it.each(withVerdict)("$name", async (invocation) => {
   const text = await invoke(invocation, flags)
