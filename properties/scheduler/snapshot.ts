@@ -172,7 +172,7 @@ export class Snapshots {
   /** The namespaces that the scheduler has reported by now. It reports them before each cycle. */
   namespaces(actor: string): NamespaceTest | undefined {
     const revision = this.#history.informers.revision(actor, "namespaces")
-    return revision === 0 ? undefined : namespacesIn(this.#history.at(revision).namespaces)
+    return revision === 0 ? undefined : namespacesIn(this.#history.view(actor, "namespaces"))
   }
 
   /**
