@@ -10,6 +10,7 @@ import type { Replaceable } from "#model/events/replaceable.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { StatefulSet } from "#model/objects/stateful-set.ts"
+import { beginsDeletion } from "#properties/controller/decisions.ts"
 import { isForced } from "#properties/controllers/stateful-set/component.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import type { Exemption } from "#properties/framework/property.ts"
@@ -19,8 +20,8 @@ export interface IntendedChange extends Exemption {
   readonly says: string
   readonly source: string
   readonly component: Replaceable
-  /** The id of the property that it violates. */
-  readonly breaks: string
+  /** The ids of the properties that it violates. */
+  readonly breaks: ReadonlyArray<string>
   /** True if 1.37 does exactly this. */
   readonly explains: (line: Line, history: History) => boolean
 }
@@ -53,6 +54,7 @@ const awaitsUpdate = (pod: Pod, { metadata, spec, status }: StatefulSet): boolea
 }
 
 const deletesUnavailablePod = (line: Line, history: History): boolean => {
+  if (!beginsDeletion(history, line)) return false
   const pod = committed(line, "pods")?.object
   const set = pod && history.now.statefulsets.known(controllerOf(pod)?.uid ?? "")
   if (pod === undefined || set?.spec.podManagementPolicy !== "Parallel") return false
@@ -72,7 +74,7 @@ export const intendedChanges: ReadonlyArray<IntendedChange> = [
     says: "the scheduler repeats a binding up to three times, without the pod's backoff, after a transient error",
     source: "pkg/scheduler/util/utils.go BindPod; kubernetes/kubernetes#138855",
     component: "scheduler",
-    breaks: "scheduler.failed-binding-backs-off",
+    breaks: ["scheduler.failed-binding-backs-off"],
     explains: isQuickRetry
   },
   {
@@ -80,12 +82,13 @@ export const intendedChanges: ReadonlyArray<IntendedChange> = [
     says: "a Parallel StatefulSet replaces its outdated pods that are unavailable at once, whatever their ordinals",
     source: "pkg/controller/statefulset updateStatefulSetAfterInvariantEstablished; kubernetes/kubernetes#139466",
     component: "statefulset-controller",
-    breaks: "stateful-set.ordered-deletion",
+    breaks: ["stateful-set.ordered-deletion", "stateful-set.min-ready-seconds-respected"],
     explains: deletesUnavailablePod
   }
 ]
 
 export const changeBehind = (id: string, line: Line, history: History): IntendedChange | undefined =>
   intendedChanges.find(
-    ({ breaks, component, explains }) => breaks === id && history.views.isReal(component) && explains(line, history)
+    ({ breaks, component, explains }) =>
+      breaks.includes(id) && history.views.isReal(component) && explains(line, history)
   )
