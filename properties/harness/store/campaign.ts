@@ -122,8 +122,8 @@ export class StoreCampaign {
       throw new BadInput({ message: [played.undecided, ...played.lastLines].join("\n  ") })
     }
     this.#count(played)
-    // A store that never answered may have lost its port to another program. The user's signal can reach a store that is
-    // just starting, and end it.
+    // A store that never answered may have lost its port to another program. The user's signal can reach a store
+    // that is just starting, and end it.
     const isJudged = played.version !== undefined && (played.isComplete || !signal.aborted)
     const results = isJudged ? this.tally.add(played.entries, { run, log: played.log }) : []
     const violated = results.filter(({ requirement }) => this.isRequired(requirement))
