@@ -6,6 +6,7 @@
  */
 import { Effect } from "effect"
 import { standInKubelet } from "#impl/cluster/stand-in-kubelet.ts"
+import type { MachineDevice } from "#model/events/node-template.ts"
 import { componentsIn, type NodeAgent, partsOf, type Replaced, replaces } from "#model/events/replaceable.ts"
 import type { Rig } from "#model/events/run.ts"
 import { addCloud, type CloudConfig, type CloudParts } from "#impl/cluster/cloud.ts"
@@ -43,6 +44,8 @@ export interface WorkerConfig {
   readonly capacity: Readonly<Record<string, string>>
   readonly labels?: Readonly<Record<string, string>>
   readonly taints?: ReadonlyArray<Taint>
+  /** They need a topology whose `resources` list "resourceslices". */
+  readonly devices?: ReadonlyArray<MachineDevice>
 }
 
 export interface Topology {
@@ -223,7 +226,7 @@ const addControlPlane = (
 const platformLabels = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64" }
 
 const addWorker = (
-  world: World, { name, zone, capacity, labels, taints = [] }: WorkerConfig, parts: Parts,
+  world: World, { name, zone, capacity, devices, labels, taints = [] }: WorkerConfig, parts: Parts,
   { cloud, disabled = [], events, hasStorage = false, nodeHeartbeat_s, nodeLimits, programs, replaced, resources = [],
     rig }: Topology,
   agentRelay: Program = Effect.never
@@ -235,7 +238,7 @@ const addWorker = (
   const isOfCloud = cloud !== undefined
   world.addMachine({
     name, role: "worker", hasStorage, isVirtual: isOfCloud, capacity: { pods: "110", ...capacity },
-    volumes_max: nodeLimits?.volumesPerNode_max,
+    volumes_max: nodeLimits?.volumesPerNode_max, devices,
     labels: { ...(programs === undefined ? {} : platformLabels), ...labels,
       ...(zone === "" ? {} : { "topology.kubernetes.io/zone": zone }),
       "kubernetes.io/hostname": name },

@@ -11,6 +11,7 @@ import { Events } from "#impl/client/events.ts"
 import type { Informer } from "#impl/informer.ts"
 import { Journal, type StateOf } from "#impl/journal.ts"
 import { nodeInfoOf } from "#impl/kubelet/admission.ts"
+import { publishDevices } from "#impl/kubelet/device-slices.ts"
 import { ContainerEvents } from "#impl/kubelet/events.ts"
 import { Evictions } from "#impl/kubelet/evictions.ts"
 import { ImageCollector } from "#impl/kubelet/image-collector.ts"
@@ -156,9 +157,8 @@ const run = (
     return agent.reportStatus()
   }))
   for (const loop of [agent.renewLease(), statuses.run()]) yield* Effect.forkChild(loop)
-  if (nodeVolumes.limit !== undefined) {
-    yield* Effect.forkChild(registerDriver(api, machine.name, nodeVolumes.limit))
-  }
+  if (nodeVolumes.limit !== undefined) yield* Effect.forkChild(registerDriver(api, machine.name, nodeVolumes.limit))
+  if (machine.devices.length > 0) yield* Effect.forkChild(publishDevices({ client: api, informers, machine, process }))
   // Static pods start without an API server.
   yield* hasRuntime.await
   staticPods.begin()

@@ -6,6 +6,7 @@
  * process, through the simulator's run queue, and never after that process has crashed.
  */
 import { Context, type Effect, Schema } from "effect"
+import type { MachineDevice } from "#model/events/node-template.ts"
 import type { Taint } from "#model/objects/node.ts"
 
 /** A FIFO queue with a single taker, which is resumed through the run queue of the owning process. */
@@ -157,6 +158,11 @@ export class Machine extends Context.Service<Machine, {
   readonly labels: Readonly<Record<string, string>>
   /** Taints that a new Node registers with, e.g. until the cloud provider has initialized it. */
   readonly taints: ReadonlyArray<Taint>
+  /** The devices that pods can claim, including the failed ones. */
+  readonly devices: ReadonlyArray<MachineDevice>
+  readonly hasDeviceFailed: (name: string) => boolean
+  /** Runs `task` in this process when a device fails or is repaired (fault device.fail). */
+  readonly onDevicesChanged: (task: () => void) => void
   /** Resource pressure unrelated to pods: "soft" crosses the kubelet's soft eviction thresholds, "hard" all of them. */
   readonly pressure: () => Readonly<Record<"memory" | "disk" | "pid", "hard" | "soft" | undefined>>
   /** The memory usage of each pod's containers in bytes, as their cgroups report it. */

@@ -2,7 +2,8 @@
  * kube-scheduler. Spec: model/scheduler.ts.
  *
  * One fiber runs the scheduling cycles, one after the other; each binding is a fiber of its own.
- * Deviates: The scheduler has no permit plugins or extenders. Only volumes are reserved and bound before a pod.
+ * Deviates: The scheduler has no permit plugins or extenders. It writes a pod's volumes and then its ResourceClaims,
+ * where Kubernetes writes them concurrently.
  * Deviates: A write of a pod's condition or nomination has a resourceVersion precondition, and a conflict ends it.
  * Kubernetes patches unconditionally, so it may mark a pod that is already bound as unschedulable.
  * Deviates: A scheduling cycle never reuses the ranking of the previous, similar pod (`OpportunisticBatching`).
@@ -18,7 +19,10 @@ import { Journal } from "#impl/journal.ts"
 import { run as runElected } from "#impl/leader-election.ts"
 import { Draws, type Network, Process } from "#impl/ports.ts"
 import { SchedulerCache } from "#impl/scheduler/cache.ts"
-import { type Failure, failurePatch, messageOf, reasonsOf } from "#impl/scheduler/condition.ts"
+import { deviceMessageOf, type Failure, failurePatch, messageOf, reasonsOf } from "#impl/scheduler/condition.ts"
+import { Devices } from "#impl/scheduler/devices.ts"
+import { DeviceAttempt } from "#impl/scheduler/devices/attempt.ts"
+import { type ClaimChanged, deallocate, DeviceReservation } from "#impl/scheduler/devices/reservation.ts"
 import { type PodEvents, podEvents } from "#impl/scheduler/events.ts"
 import { execute } from "#impl/scheduler/executor.ts"
 import { nodeHandlers, podHandlers } from "#impl/scheduler/handlers.ts"
@@ -35,6 +39,7 @@ import { withRetries } from "#impl/scheduler/retries.ts"
 import { StorageCapacities } from "#impl/scheduler/storage-capacity.ts"
 import { type NotBound, Volumes } from "#impl/scheduler/volumes.ts"
 import * as limits from "#model/limits/scheduler.ts"
+import { hasDeviceClaims } from "#model/objects/devices.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { PodDisruptionBudget } from "#model/objects/pod-disruption-budget.ts"
 import { claimsOf } from "#model/objects/volume-constants.ts"
@@ -60,6 +65,7 @@ interface Instance extends SchedulerState {
   readonly process: typeof Process.Service
   readonly parts: Parts
   readonly placer: Placer
+  readonly devices: Devices | undefined
   readonly record: Recorder
   readonly events: PodEvents | undefined
   readonly draws: typeof Draws.Service
@@ -75,6 +81,7 @@ interface Instance extends SchedulerState {
 /** The scheduler in one scheduling cycle, and in the work that follows from it. */
 interface InCycle extends Instance {
   readonly cycle: SyncFacts
+  readonly deviceAttempt: DeviceAttempt | undefined
 }
 
 /** Makes requests that follow from the cycle, while the next cycles run. */
@@ -111,7 +118,7 @@ const publishNomination = (scheduler: Instance, info: PodInfo, node: string): Ef
 interface BindingFailure {
   /** The extension point and plugin that failed, in Kubernetes' wording. */
   readonly step: string
-  readonly error: ApiError | NotBound
+  readonly error: ApiError | ClaimChanged | NotBound
 }
 const failsAs = (step: string) => (error: BindingFailure["error"]): BindingFailure => ({ step, error })
 
@@ -123,7 +130,7 @@ const bindingEnded = (scheduler: InCycle, entry: QueuedPod, node: string, failur
   if (failure !== undefined) {
     const { error, step } = failure
     const [reason, message] = error._tag === "NotBound" ? [error._tag, `binding volumes: ${error.message}`]
-      : [reasonOf(error), errorMessageOf(error)]
+      : error._tag === "ClaimChanged" ? ["Conflict", error.message] : [reasonOf(error), errorMessageOf(error)]
     record.binding(uid, { type: "podBinding.failed", node, reason }, "waiting")
     parts.bindingFailed(scheduler, entry)
     if (scheduler.omitsRetry()) queue.remove(uid, "deleted")
@@ -148,15 +155,20 @@ const bind = (scheduler: InCycle, entry: QueuedPod, node: string): void => {
   scheduler.binding.add(entry.info.uid)
   scheduler.record.binding(entry.info.uid, { type: "podBinding.began", pod: entry.info.key, node }, "binding")
   const { volumes } = scheduler.cache
-  const binding = Effect.mapError(scheduler.client.bind({
+  const request = Effect.mapError(scheduler.client.bind({
     apiVersion: "v1", kind: "Binding",
     metadata: { name: metadata.name, namespace: metadata.namespace, uid: metadata.uid },
     target: { kind: "Node", name: node }
   }), failsAs('running Bind plugin "DefaultBinder"'))
+  const { client, deviceAttempt, process } = scheduler
+  const reservation = deviceAttempt && new DeviceReservation(client, deviceAttempt, node, process.wall_ms())
+  const binding = reservation === undefined ? request : reservation.write().pipe(
+    Effect.mapError(failsAs('running PreBind plugin "DynamicResources"')), Effect.andThen(request))
   const bound = volumes === undefined || claimsOf(entry.info.pod).length === 0 ? binding
     : volumes.preBind(entry.info.pod, nodeNamed(scheduler, node), publishNomination(scheduler, entry.info, node)).pipe(
       Effect.mapError(failsAs('running PreBind plugin "VolumeBinding"')), Effect.andThen(binding))
-  forkInCycle(scheduler, Effect.match(bound, {
+  const unreserved = reservation === undefined ? bound : Effect.tapError(bound, () => reservation.undo())
+  forkInCycle(scheduler, Effect.match(unreserved, {
     onSuccess: () => bindingEnded(scheduler, entry, node),
     onFailure: (failure) => bindingEnded(scheduler, entry, node, failure)
   }))
@@ -208,7 +220,11 @@ const handleUnplaced = (scheduler: InCycle, entry: QueuedPod, placement: Unplace
   else queue.returnUnschedulable(entry, rejectedBy)
   parts.nominate(scheduler, info, preemption)
   if (pod === undefined) return
-  updateCondition(scheduler, pod, { reason: "Unschedulable", message: messageOf(nodes, reasons,
+  const { client, deviceAttempt } = scheduler
+  if (deviceAttempt !== undefined) forkInCycle(scheduler, deallocate(client, deviceAttempt))
+  const hasReadClaims = deviceAttempt !== undefined && nodes > 0 && preFilterRejection === deviceAttempt.rejection
+  const describe = hasReadClaims ? deviceMessageOf : messageOf
+  updateCondition(scheduler, pod, { reason: "Unschedulable", message: describe(nodes, reasons,
     preemption === undefined || preemption.kind === "chosen" ? undefined : preemption.message, preFilterRejection) })
 }
 
@@ -217,9 +233,14 @@ interface Decision {
   readonly preemption: Preemption | undefined
 }
 
-const decide = ({ budgets, cache, draws, nominator, parts, placer, process }: Instance, info: PodInfo): Decision => {
-  const podFilters = new PodFilters(parts.plugins, info, cache, parts.nominated(nominator))
-  const placement = placer.place(podFilters, cache)
+const decide = (scheduler: InCycle, info: PodInfo): Decision => {
+  const { budgets, cache, deviceAttempt, draws, nominator, parts, placer, process } = scheduler
+  const snapshot = deviceAttempt === undefined ? cache : { ...cache, nodes: cache.nodes, deviceAttempt }
+  const podFilters = new PodFilters(parts.plugins, info, snapshot, parts.nominated(nominator))
+  const placement = placer.place(podFilters, snapshot)
+  // An error of the allocator on one node rejects the pod on all.
+  const hasFailed = deviceAttempt?.rejection !== undefined && podFilters.preFilterRejection === undefined
+  if (hasFailed) return decide(scheduler, info)
   if (placement.node !== undefined || placement.nodes === 0) return { placement, preemption: undefined }
   if (placement.preFilterRejection !== undefined) return { placement, preemption: { kind: "waits", message: "" } }
   const preemption = parts.preempt({ podFilters, placement, budgets: [...budgets()], now_ms: process.wall_ms(),
@@ -232,7 +253,9 @@ const cycle = Effect.fnUntraced(function*(instance: Instance, entry: QueuedPod) 
   const { cache, informers, queue, record } = instance
   const { uid, key } = entry.info
   cache.namespaces?.informer?.tell()
-  const scheduler: InCycle = { ...instance, cycle: informers.syncOf(`scheduler:${key}`) }
+  const { pod } = entry.info
+  const deviceAttempt = instance.devices && hasDeviceClaims(pod) ? new DeviceAttempt(instance.devices, pod) : undefined
+  const scheduler: InCycle = { ...instance, deviceAttempt, cycle: informers.syncOf(`scheduler:${key}`) }
   record.cycle({ type: "scheduling.began", uid, pod: key, revision: Number(scheduler.observedVersion()) }, "scheduling")
   if (entry.info.pod.metadata.deletionTimestamp !== undefined) {
     record.cycle({ type: "scheduling.skipped", uid, reason: "deleting" }, "idle")
@@ -304,8 +327,11 @@ export const program = (
           cache.volumes = new Volumes(informers, pods, client, process, new StorageCapacities(informers, served))
           cache.volumes.follow((claim) => queue.moved({ kind: "claimChanged", claim }))
         }
+        const devices =
+          served.includes("resourceclaims") ? new Devices(informers, (one) => queue.moved(one)) : undefined
+        if (devices !== undefined) queue.lacksClaims = (pod) => typeof devices.claimsOf(pod) === "string"
         const scheduler: Instance = {
-          budgets: () => budgets.values(), queue, cache, nominator, draws, client, process,
+          budgets: () => budgets.values(), queue, cache, nominator, draws, client, process, devices,
           current: (key) => pods.get(key), parts: allParts, record, binding,
           events: eventRecorder && podEvents(eventRecorder),
           observedVersion: () => pods.resourceVersion(), informers,
@@ -319,6 +345,7 @@ export const program = (
           yield* pods.synced
           yield* budgets.synced
           if (cache.volumes !== undefined) yield* cache.volumes.synced
+          if (devices !== undefined) yield* devices.synced
           return yield* lead(scheduler, untilReady)
         })
         // A standby runs its informers too, so its cache is warm when it becomes the leader.

@@ -16,6 +16,7 @@ import { charts as nodeIpam } from "#model/controllers/node-ipam.ts"
 import { charts as nodeLifecycle } from "#model/controllers/node-lifecycle.ts"
 import { charts as podGc } from "#model/controllers/pod-gc.ts"
 import { charts as replicaSet } from "#model/controllers/replica-set.ts"
+import { charts as resourceClaim } from "#model/controllers/resource-claim.ts"
 import { charts as resourceQuota } from "#model/controllers/resource-quota.ts"
 import { charts as route } from "#model/controllers/route.ts"
 import { charts as statefulSet } from "#model/controllers/stateful-set.ts"
@@ -30,5 +31,5 @@ export const charts = {
   ...attachDetach, ...cloudNodeLifecycle, ...deployment, ...disruption, ...endpointSlice, ...garbageCollector, ...job,
   ...namespace, ...nodeGroup, ...nodeIpam, ...nodeLifecycle, ...persistentVolume, ...podGc, ...replicaSet,
   ...cronJob, ...autoscaler,
-  ...resourceQuota, ...route, ...daemonSet, ...statefulSet
+  ...resourceQuota, ...route, ...daemonSet, ...statefulSet, ...resourceClaim
 } as const

@@ -32,10 +32,6 @@ const certificates = {
   missing: "Certificate requests are not restricted, approved, signed or cleaned up",
   affects: ofKinds("certificates", "CertificateSigningRequest")
 }
-const devices = {
-  missing: "Devices are not claimed or allocated, and their taints evict no pod",
-  affects: ofKinds("resource", "ResourceClaim", "ResourceClaimTemplate", "ResourceSlice")
-}
 const tokens = {
   missing: "Secrets of the type service-account-token get no token, and are not cleaned up",
   affects: ({ kind, type }: Input) => kind === "Secret" && type === "kubernetes.io/service-account-token"
@@ -79,7 +75,7 @@ const otherControllers: Readonly<Record<string, Support>> = {
   "cloud-node": controller("cloud-node"),
   "cloud-node-lifecycle": controller("cloud-node-lifecycle"),
   "clusterrole-aggregation": { file: "api-server/rbac/aggregation.ts", limit: "where RBAC is on" },
-  "device-taint-eviction": devices,
+  "device-taint-eviction": { missing: "The taints of a device evict no pod" },
   "kube-apiserver-serving-clustertrustbundle-publisher": { gate: "ClusterTrustBundle" },
   "legacy-serviceaccount-token-cleaner": tokens,
   "node-route": controller("route"),
@@ -87,7 +83,6 @@ const otherControllers: Readonly<Record<string, Support>> = {
   "persistentvolume-protection": controller("volume-protection"),
   "podcertificaterequest-cleaner": { gate: "PodCertificateRequest" },
   "podgroup-protection": { gate: "GenericWorkload" },
-  resourceclaim: devices,
   resourcepoolstatusrequest: { gate: "DRAResourcePoolStatus" },
   "service-cidr": {
     missing: "A ServiceCIDR gets no Ready condition, and can be deleted while it is in use",

@@ -12,6 +12,7 @@ import { setup } from "xstate"
 import { assigning, described } from "#model/described.ts"
 import * as components from "#model/hardware/components.ts"
 import type { MachineEvent } from "#model/hardware/components.ts"
+import { device } from "#model/hardware/device.ts"
 import { process } from "#model/hardware/process.ts"
 import { virtualMachine } from "#model/hardware/virtual-machine.ts"
 import * as limits from "#model/limits/hardware.ts"
@@ -350,5 +351,6 @@ export const machine = setup({
 })
 
 export const charts = {
-  "hardware.machine": machine, "hardware.process": process, "hardware.virtualMachine": virtualMachine
+  "hardware.machine": machine, "hardware.process": process, "hardware.virtualMachine": virtualMachine,
+  "hardware.device": device
 } as const

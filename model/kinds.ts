@@ -7,6 +7,10 @@
  * Source: discovery and conversion functions of kubernetes v1.36 (subresources, short names, selectable fields);
  * PrepareForCreate of each kind's strategy (generations).
  */
+import type {
+  DeviceClass, GivenDeviceClass, GivenResourceClaim, GivenResourceClaimTemplate, GivenResourceSlice, ResourceClaim,
+  ResourceClaimTemplate, ResourceSlice
+} from "#model/objects/devices.ts"
 import {
   type EndpointSlice, type GivenEndpointSlice, guaranteedEndpointSlice
 } from "#model/objects/endpoint-slice.ts"
@@ -86,6 +90,10 @@ export interface Objects {
   readonly cronjobs: CronJob
   readonly horizontalpodautoscalers: HorizontalPodAutoscaler
   readonly replicationcontrollers: ReplicationController
+  readonly deviceclasses: DeviceClass
+  readonly resourceclaims: ResourceClaim
+  readonly resourceclaimtemplates: ResourceClaimTemplate
+  readonly resourceslices: ResourceSlice
 }
 /** As a client sends them: the published schema, before defaulting. */
 export interface GivenObjects {
@@ -118,6 +126,10 @@ export interface GivenObjects {
   readonly cronjobs: GivenCronJob
   readonly horizontalpodautoscalers: GivenHorizontalPodAutoscaler
   readonly replicationcontrollers: GivenReplicationController
+  readonly deviceclasses: GivenDeviceClass
+  readonly resourceclaims: GivenResourceClaim
+  readonly resourceclaimtemplates: GivenResourceClaimTemplate
+  readonly resourceslices: GivenResourceSlice
 }
 export type Resource = keyof Objects
 export type ApiObject = Objects[Resource]
@@ -156,6 +168,12 @@ export interface Kind {
 }
 
 const guaranteed = (own: ReadonlyArray<string>): ReadonlyArray<string> => [...guaranteedMeta, ...own]
+
+const ofDevices = (kind: string, rest: Pick<Kind, "generations" | "namespaced"> & Partial<Kind>): Kind => ({
+  group: "resource.k8s.io", version: "v1", kind, singular: kind.toLowerCase(), shortNames: [], subresources: [],
+  selectableFields: [], isOptional: true, chart: "api-server.object", schema: `io.k8s.api.resource.v1.${kind}`,
+  guaranteed: guaranteedMeta, ...rest
+})
 
 export const kinds: { readonly [R in Resource]: Kind } = {
   pods: {
@@ -323,7 +341,16 @@ export const kinds: { readonly [R in Resource]: Kind } = {
     namespaced: true, subresources: ["scale", "status"], generations: "spec", selectableFields: ["status.replicas"],
     isOptional: true, chart: "api-server.object", schema: "io.k8s.api.core.v1.ReplicationController",
     guaranteed: guaranteed(["metadata.namespace", "metadata.generation", "spec.replicas", "spec.selector", "status"])
-  }
+  },
+  deviceclasses: ofDevices("DeviceClass", { namespaced: false, generations: "spec" }),
+  resourceclaims: ofDevices("ResourceClaim", {
+    namespaced: true, generations: "given", subresources: ["status"], chart: "resource-claim.resourceClaim",
+    guaranteed: guaranteed(["metadata.namespace", "spec", "status"])
+  }),
+  resourceclaimtemplates: ofDevices("ResourceClaimTemplate", { namespaced: true, generations: "given" }),
+  resourceslices: ofDevices("ResourceSlice", {
+    namespaced: false, generations: "spec", selectableFields: ["spec.nodeName", "spec.driver"]
+  })
 }
 
 /** Every resource of the table. */

@@ -39,6 +39,10 @@ export interface ObservedObjects {
   readonly events: Namespaced<"io.k8s.api.events.v1.Event">
   readonly replicationcontrollers: Objects["replicationcontrollers"]
   readonly horizontalpodautoscalers: Objects["horizontalpodautoscalers"]
+  readonly deviceclasses: Objects["deviceclasses"]
+  readonly resourceclaims: Objects["resourceclaims"]
+  readonly resourceclaimtemplates: Objects["resourceclaimtemplates"]
+  readonly resourceslices: Objects["resourceslices"]
   readonly ingresses: Counted<"io.k8s.api.networking.v1.Ingress">
   readonly networkpolicies: Counted<"io.k8s.api.networking.v1.NetworkPolicy">
 }
@@ -68,6 +72,10 @@ export const observedKinds: { readonly [R in ObservedResource]: ObservedKind } =
   events: row("events.k8s.io/v1", "Event", "given"),
   replicationcontrollers: row("v1", "ReplicationController", "spec"),
   horizontalpodautoscalers: row("autoscaling/v2", "HorizontalPodAutoscaler", "given"),
+  deviceclasses: kinds.deviceclasses,
+  resourceclaims: kinds.resourceclaims,
+  resourceclaimtemplates: kinds.resourceclaimtemplates,
+  resourceslices: kinds.resourceslices,
   ingresses: row("networking.k8s.io/v1", "Ingress", "spec"),
   networkpolicies: row("networking.k8s.io/v1", "NetworkPolicy", "spec")
 }

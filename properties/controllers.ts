@@ -18,6 +18,7 @@ import * as persistentVolume from "#properties/controllers/persistent-volume.ts"
 import * as podGc from "#properties/controllers/pod-gc.ts"
 import * as replicaSet from "#properties/controllers/replica-set.ts"
 import * as replicationController from "#properties/controllers/replication-controller.ts"
+import * as resourceClaim from "#properties/controllers/resource-claim.ts"
 import * as resourceQuota from "#properties/controllers/resource-quota.ts"
 import * as serviceAccount from "#properties/controllers/service-account.ts"
 import * as statefulSet from "#properties/controllers/stateful-set.ts"
@@ -56,6 +57,7 @@ export const checkedControllers: Readonly<Record<ControllerName, Checked>> = {
   "daemonset-controller": { ...daemonSet, areas: ["daemonsets"] },
   "replicationcontroller-controller": { ...replicationController },
   "endpointslice-mirroring-controller": { ...endpointSliceMirroring, areas: ["services"] },
+  "resourceclaim-controller": { ...resourceClaim, areas: ["devices"] },
   "endpoints-controller": { areas: ["services"] },
   "root-ca-certificate-publisher-controller": { areas: ["namespaces"] }
 }

@@ -5,6 +5,7 @@
 import { admission } from "#properties/kubelet/admission.ts"
 import { claimMounts } from "#properties/kubelet/claim-mounts.ts"
 import { containerSpec } from "#properties/kubelet/container-spec.ts"
+import { devices } from "#properties/kubelet/devices.ts"
 import { evictions } from "#properties/kubelet/evictions.ts"
 import { graces } from "#properties/kubelet/graces.ts"
 import { hooks } from "#properties/kubelet/hooks.ts"
@@ -45,6 +46,6 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
   ...identity, ...status, ...admission, ...rejections, ...graces, ...liveness, ...order, ...initialisation, ...hooks,
   ...probes, ...probeRequests, ...staticPods, ...mirrors, ...evictions, ...pressure, ...preemption, ...shutdown,
   ...starts, ...statusWrites, ...containerSpec, ...reasons, ...terminationReasons, ...nodeStatus,
-  ...nodeImages, ...registration, ...stops, ...imageWaits, ...quiescence, ...records, ...volumes, ...mounts,
+  ...nodeImages, ...registration, ...stops, ...imageWaits, ...quiescence, ...records, ...devices, ...volumes, ...mounts,
   ...claimMounts, ...patches, ...references, ...refusals
 ])

@@ -14,6 +14,7 @@ import { assumptions } from "#properties/scheduler/assumptions.ts"
 import { cacheConverges, cacheEvents, cacheIsFresh } from "#properties/scheduler/cache-freshness.ts"
 import { cycleResults } from "#properties/scheduler/cycle-results.ts"
 import { assignsUsableVolumes, waitsForVolumes } from "#properties/scheduler/delayed-binding.ts"
+import { devices } from "#properties/scheduler/devices.ts"
 import { bindsPromptly, boundPodRuns, nothingIsDue, podIsScheduled } from "#properties/scheduler/eventually-runs.ts"
 import { failuresMatchRequests } from "#properties/scheduler/failures.ts"
 import { wakeUpIsJustified } from "#properties/scheduler/hints.ts"
@@ -149,7 +150,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
           + "must confirm them" }
       }),
   ...reasons, ...assumptions, ...queue, ...order,
-  ...writesAreAllowed, ...volumeChoices, uselessNominationIsCleared, ...queueing,
+  ...writesAreAllowed, ...devices, ...volumeChoices, uselessNominationIsCleared, ...queueing,
 
   sometimes({ id: "scheduler.pod-preempted", says: "a pod preempts other pods", each: "preemption.began" }),
   sometimes({ id: "scheduler.bound-to-nominated-node",

@@ -4,6 +4,7 @@
  *
  * Source: apiserver registry/rest/{create,update}.go BeforeCreate, BeforeUpdate, v1.36.
  */
+import { deviceStrategies } from "#impl/api-server/registry/devices.ts"
 import { endpointslices } from "#impl/api-server/registry/endpoint-slices.ts"
 import { ipaddresses } from "#impl/api-server/registry/ip-addresses.ts"
 import { deployments } from "#impl/api-server/registry/deployments.ts"
@@ -53,7 +54,8 @@ const strategies: { readonly [R in Resource]: Strategy<Objects[R]> } = {
   pods, nodes, replicasets, leases, namespaces, serviceaccounts, services, endpointslices, ipaddresses, servicecidrs,
   jobs, deployments, poddisruptionbudgets, priorityclasses, resourcequotas, limitranges,
   persistentvolumes, persistentvolumeclaims, storageclasses, volumeattachments, csinodes, configmaps, secrets,
-  statefulsets, daemonsets, controllerrevisions, cronjobs, horizontalpodautoscalers, replicationcontrollers
+  statefulsets, daemonsets, controllerrevisions, cronjobs, horizontalpodautoscalers, replicationcontrollers,
+  ...deviceStrategies
 }
 
 const builtIns = new Map(builtInResources.map((name): [string, Served] => {

@@ -20,6 +20,7 @@ import * as nodeLifecycle from "#impl/controllers/node-lifecycle.ts"
 import * as persistentVolume from "#impl/controllers/persistent-volume.ts"
 import * as podGc from "#impl/controllers/pod-gc.ts"
 import * as replicaSet from "#impl/controllers/replica-set.ts"
+import * as resourceClaim from "#impl/controllers/resource-claim.ts"
 import * as resourceQuota from "#impl/controllers/resource-quota.ts"
 import * as serviceAccount from "#impl/controllers/service-account.ts"
 import * as statefulSet from "#impl/controllers/stateful-set.ts"
@@ -66,6 +67,7 @@ export interface ControllerParts {
   readonly volumeProtection?: Partial<volumeProtection.Parts>
   readonly ephemeralVolume?: Parameters<typeof ephemeralVolume.controller>[0]
   readonly endpointSliceMirroring?: Parameters<typeof mirroring.controller>[0]
+  readonly resourceClaim?: Partial<resourceClaim.Parts>
   readonly attachDetach?: Partial<attachDetach.Parts>
 }
 
@@ -93,6 +95,7 @@ export const controllersOf = (world: World, settings: Settings, parts: Controlle
     hasStorage && volumeProtection.controller(parts.volumeProtection),
     hasStorage && ephemeralVolume.controller(parts.ephemeralVolume),
     served.includes("replicationcontrollers") && replicaSet.replicationController(parts.replicaSet),
+    served.includes("resourceclaims") && resourceClaim.controller(parts.resourceClaim),
     served.includes("endpoints") && mirroring.controller(parts.endpointSliceMirroring),
     resources.includes("cronjobs") && cronJob.controller(parts.cronJob),
     resources.includes("horizontalpodautoscalers") &&

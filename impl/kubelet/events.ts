@@ -54,6 +54,11 @@ export class ContainerEvents {
     this.#recorder.record({ source: this.#source, involvedObject, type, reason, message })
   }
 
+  withoutDevices(pod: Pod, message: string): void {
+    const reason = "FailedPrepareDynamicResources"
+    this.#recorder.record({ source: this.#source, involvedObject: referenceTo(pod), type: "Warning", reason, message })
+  }
+
   pulling(pod: Pod, { image, name }: Container): void {
     this.record(pod, name, "Normal", "Pulling", `Pulling image "${image}"`)
   }

@@ -6,6 +6,7 @@ import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
 import type { Actions } from "#impl/kubelet/actions.ts"
 import { BackOff } from "#impl/keyed-backoff.ts"
+import { prepareDevices } from "#impl/kubelet/device-claims.ts"
 import { Environment } from "#impl/kubelet/environment.ts"
 import type { Hooks } from "#impl/kubelet/hooks.ts"
 import { Images, type NoImage } from "#impl/kubelet/images.ts"
@@ -20,6 +21,7 @@ import { abortIfTerminating, cancelOnTermination, type Worker, type WorkerJourna
 import type { Machine, Process } from "#impl/ports.ts"
 import type { Answer, ContainerState as Run, SandboxStatus } from "#impl/ports/runtime.ts"
 import * as limits from "#model/limits/kubelet.ts"
+import { hasDeviceClaims } from "#model/objects/devices.ts"
 import type { Container, Pod, Waiting } from "#model/objects/pod.ts"
 import { environmentReferences } from "#model/objects/pod/references.ts"
 import { amount } from "#model/objects/quantity.ts"
@@ -42,6 +44,7 @@ export class Starter {
   readonly #environment: Environment
   readonly #programs: ProgramRules | undefined
   readonly #volumes: VolumeManager
+  readonly #prepareDevices: (pod: Pod) => Effect.Effect<string | undefined>
   readonly #crashLoop = new BackOff(limits.crashLoopBackOff_ms, limits.crashLoopBackOff_max_ms,
     limits.crashLoopReset_ms)
 
@@ -57,6 +60,7 @@ export class Starter {
     this.#memory_bytes = amount("memory", on.machine.capacity["memory"] ?? "0")
     this.#stopper = stopper
     this.#volumes = on.volumes
+    this.#prepareDevices = (pod) => prepareDevices(on.client, on.machine, pod)
     this.#awaits = on.parts.awaits
     this.#hooks = hooks
     this.#programs = on.programs
@@ -98,10 +102,20 @@ export class Starter {
       yield* this.#awaits("mount", this.#volumes.mount(pod, cancelOnTermination(worker)))
       yield* abortIfTerminating(worker)
       if (actions.sandbox === undefined) yield* this.#stopper.purgeInitContainers(pod)
+      if (actions.sandbox === undefined && hasDeviceClaims(pod)) yield* this.#prepare(worker, pod)
       const sandbox = actions.sandbox ?? (yield* this.#sandbox(pod, actions.attempt))
       for (const start of actions.start) yield* this.#startOne(worker, sandbox.id, start)
     })
   }
+  #prepare(worker: Worker, pod: Pod): Effect.Effect<void, RuntimeFailed> {
+    return Effect.flatMap(this.#prepareDevices(pod), (problem) => {
+      if (problem === undefined) return abortIfTerminating(worker)
+      const message = `Failed to prepare dynamic resources: ${problem}`
+      this.#journal.events?.withoutDevices(pod, message)
+      return Effect.fail({ message })
+    })
+  }
+
   #sandbox({ metadata, spec }: Pod, attempt: number): Effect.Effect<SandboxStatus, RuntimeFailed> {
     const { name, namespace, uid } = metadata
     const isHostNetwork = spec.hostNetwork === true

@@ -62,3 +62,14 @@ export const messageOf = (
   nodes === 0 ? "no nodes available to schedule pods"
     : preFilterRejection !== undefined ? `0/${nodes} nodes are available: ${preFilterRejection}. not found`
     : fitErrorMessage(nodes, reasons) + (preemption === undefined ? "" : ` no new claims to deallocate, ${preemption}`)
+
+/** The same for a pod whose ResourceClaims that plugin has read. `rejection` is the failure of its own PreFilter. */
+export const deviceMessageOf = (
+  nodes: number, reasons: Readonly<Record<string, number>>, preemption?: string, rejection?: string
+): string => {
+  if (rejection !== undefined) {
+    const notHelpful = fitErrorMessage(nodes, { "Preemption is not helpful for scheduling": nodes })
+    return `0/${nodes} nodes are available: ${rejection}. no new claims to deallocate, preemption: ${notHelpful}`
+  }
+  return fitErrorMessage(nodes, reasons) + (preemption === undefined ? "" : ` still not schedulable, ${preemption}`)
+}

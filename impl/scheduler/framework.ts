@@ -3,6 +3,8 @@
  * its own.
  * Source: staging/src/k8s.io/kube-scheduler/framework/interface.go, v1.36.
  */
+import type { DeviceEvent } from "#impl/scheduler/devices.ts"
+import type { DeviceAttempt } from "#impl/scheduler/devices/attempt.ts"
 import { emptyNodeInfo, addPod, type Labels, type NodeInfo, podInfo, type PodInfo, readNode } from
   "#impl/scheduler/node-info.ts"
 import type { Volumes } from "#impl/scheduler/volumes.ts"
@@ -16,6 +18,8 @@ export interface Snapshot {
   readonly namespaces?: Pick<ReadonlyMap<string, Labels>, "get"> | undefined
   /** Claims and volumes. If absent, the volume plugins do nothing. */
   readonly volumes?: Volumes
+  /** Present in the cycle of a pod with ResourceClaims. */
+  readonly deviceAttempt?: DeviceAttempt
   /** Whether pods without topology spread constraints get the default ones. */
   readonly spreadsByDefault?: boolean
   /** A memo of how many nodes have each image. Its owner clears it when the nodes or their images change. */
@@ -52,6 +56,7 @@ export type ClusterEvent =
       readonly hasNewTolerations: boolean }
   /** A PersistentVolumeClaim, or a volume or class that concerns it, changed. `claim` is "<namespace>/<name>". */
   | { readonly kind: "claimChanged"; readonly claim: string }
+  | DeviceEvent
 
 export interface Plugin {
   readonly name: string

@@ -1,10 +1,10 @@
 /**
  * The plugins of the default profile, in execution order. Source: apis/config/v1/default_plugins.go, v1.36. The queue
  * handles scheduling gates and priority order; preemption is in impl/scheduler/preemption.ts.
- * Deviates: The scheduler has no Dynamic Resource Allocation.
  */
 import type { Plugin, Snapshot } from "#impl/scheduler/framework.ts"
 import type { NodeInfo, PodInfo } from "#impl/scheduler/node-info.ts"
+import { dynamicResources } from "#impl/scheduler/plugins/dynamic-resources.ts"
 import { imageLocality } from "#impl/scheduler/plugins/image-locality.ts"
 import { interPodAffinity } from "#impl/scheduler/plugins/inter-pod-affinity.ts"
 import { nodeAffinity } from "#impl/scheduler/plugins/node-affinity.ts"
@@ -23,7 +23,7 @@ import { taintToleration } from "#impl/scheduler/plugins/taint-toleration.ts"
 export const defaultPlugins: ReadonlyArray<Plugin> = [
   nodeUnschedulable, nodeName, taintToleration, nodeAffinity, nodePorts, nodeResourcesFit,
   volumeRestrictions, nodeVolumeLimits, volumeBinding, volumeZone, podTopologySpread,
-  interPodAffinity, nodeResourcesBalancedAllocation, imageLocality
+  interPodAffinity, dynamicResources, nodeResourcesBalancedAllocation, imageLocality
 ]
 
 /** The feasible nodes with the highest sum of scores, in the order given. */

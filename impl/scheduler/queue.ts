@@ -10,6 +10,8 @@ import type { StateOf } from "#impl/journal.ts"
 import type { Process, Timer } from "#impl/ports.ts"
 import type { EventOf } from "#model/events.ts"
 import * as limits from "#model/limits/scheduler.ts"
+import { deviceClaimsOf, hasDeviceClaims } from "#model/objects/devices.ts"
+import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { charts } from "#model/scheduler.ts"
 
@@ -84,6 +86,8 @@ export class SchedulingQueue {
   #backoffTimer: { readonly at_ms: number; readonly timer: Timer } | undefined
   #flushTimer: Timer | undefined
   #askTimer: Timer | undefined
+  /** PreEnqueue: true for a new pod that stays gated until its ResourceClaims exist. By default none does. */
+  lacksClaims: (pod: Pod) => boolean = hasDeviceClaims
 
   /** `ready` is called when a pod can be popped. */
   constructor(
@@ -108,7 +112,7 @@ export class SchedulingQueue {
       isPreempting: false, hasMissedWakeUp: false
     }
     this.#pods.set(entry.info.uid, entry)
-    const gated = isGated(pod)
+    const gated = isGated(pod) || this.lacksClaims(pod)
     if (gated) entry.state = "gated"
     else this.#active.push(entry)
     const { key, priority, uid } = entry.info
@@ -116,19 +120,28 @@ export class SchedulingQueue {
     if (!gated) this.#ready()
   }
 
-  /** Handles an update of a queued pod. Only its scheduling gates, labels and tolerations affect the queue. */
+  /** Handles an update of a queued pod. Only its scheduling gates, claims, labels and tolerations affect the queue. */
   update(pod: Pod): void {
     const entry = this.#pods.get(pod.metadata.uid)
     if (entry === undefined) return
     const { info } = entry
     const before = info.pod
     info.pod = pod
-    if (entry.state === "gated" && !isGated(pod)) this.#activate(entry, { type: "schedulingQueue.ungated" })
+    this.#ungate(entry)
+    if (!equal(before.status.resourceClaimStatuses, pod.status.resourceClaimStatuses)) {
+      for (const claim of deviceClaimsOf(pod)) this.moved({ kind: "deviceClaimChanged", claim })
+    }
     const hasLabelChange = !sameRecord(before.metadata.labels, pod.metadata.labels)
     // Tolerations can only be added, so comparing lengths is enough.
     const hasNewTolerations = before.spec.tolerations?.length !== pod.spec.tolerations?.length
     if (!hasLabelChange && !hasNewTolerations) return
     this.moved({ kind: "podUpdated", pod: info, before, hasLabelChange, hasNewTolerations })
+  }
+
+  #ungate(entry: QueuedPod): void {
+    const { pod } = entry.info
+    if (entry.state !== "gated" || isGated(pod) || this.lacksClaims(pod)) return
+    this.#activate(entry, { type: "schedulingQueue.ungated" })
   }
 
   remove(uid: string, reason: "bound" | "deleted"): void {
@@ -196,6 +209,7 @@ export class SchedulingQueue {
 
   /** Requeues the unschedulable pods that the event may make schedulable. */
   moved(event: ClusterEvent): void {
+    if (event.kind === "deviceClaimChanged") for (const entry of this.#pods.values()) this.#ungate(entry)
     if (this.#inFlight > 0) this.#cycleEvents.push(event)
     if (this.#unschedulable.size === 0) return
     const now = this.#process.monotonic_ms()

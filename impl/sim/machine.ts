@@ -5,6 +5,7 @@
 import { Effect } from "effect"
 import { Hardware, type Parts } from "#impl/hardware.ts"
 import type { Nic, Resource } from "#impl/hardware/components.ts"
+import { Devices } from "#impl/hardware/devices.ts"
 import { VirtualMachine } from "#impl/hardware/virtual-machine.ts"
 import type { Machine } from "#impl/ports.ts"
 import type { Chassis } from "#impl/ports/hardware.ts"
@@ -18,6 +19,7 @@ import { ProcessScheduler } from "#impl/sim/scheduler.ts"
 import type { Surroundings } from "#impl/sim/surroundings.ts"
 import type { StateValue } from "#impl/journal.ts"
 import type { EventOf } from "#model/events.ts"
+import type { MachineDevice } from "#model/events/node-template.ts"
 import * as limits from "#model/limits/hardware.ts"
 import type { Taint } from "#model/objects/node.ts"
 
@@ -28,6 +30,7 @@ export interface MachineConfig {
   readonly capacity: Readonly<Record<string, string>>
   readonly labels: Readonly<Record<string, string>>
   readonly taints?: ReadonlyArray<Taint>
+  readonly devices?: ReadonlyArray<MachineDevice> | undefined
   readonly region?: string
   readonly isVirtual?: boolean
   /** Whether the machine has the network storage driver. */
@@ -47,6 +50,7 @@ export class SimMachine {
   readonly clock = new MachineClock()
   readonly disk: MachineDisk
   readonly hardware: Hardware
+  readonly devices: Devices
   /** Undefined for a physical machine. */
   readonly vm: VirtualMachine | undefined
   readonly firmware: ProcessScheduler
@@ -82,6 +86,8 @@ export class SimMachine {
     this.nodeNetwork = new SimNodeNetwork(this, world.fabric)
     const chassis = this.#chassis()
     this.hardware = new Hardware(chassis, parts)
+    this.devices = new Devices(config.devices ?? [], (event, state) =>
+      world.lines.wrote(`machine/${this.name}`, this.monotonic_ms, "hardware.device", event.name, event, state))
     this.vm = config.isVirtual === true ? new VirtualMachine(chassis, this.hardware) : undefined
   }
 
@@ -159,6 +165,11 @@ export class SimMachine {
       capacity: this.config.capacity,
       labels: this.config.labels,
       taints: this.config.taints ?? [],
+      devices: this.devices.all,
+      hasDeviceFailed: (name) => this.devices.hasFailed(name),
+      onDevicesChanged: (task) => {
+        if (!scheduler.dead) this.devices.onChange = () => scheduler.schedule(task)
+      },
       pressure: () => ({
         memory: this.#pressures.get("memory"), disk: this.#pressures.get("disk"), pid: this.#pressures.get("pid")
       }),

@@ -27,7 +27,8 @@ export const controllerFiles = {
   "ttl-after-finished-controller": "controllers/ttl-after-finished.ts",
   "endpointslice-mirroring-controller": "controllers/endpoint-slice-mirroring.ts",
   "ephemeral-volume-controller": "controllers/ephemeral-volume.ts",
-  "replicationcontroller-controller": "controllers/replica-set.ts"
+  "replicationcontroller-controller": "controllers/replica-set.ts",
+  "resourceclaim-controller": "controllers/resource-claim.ts"
 } as const
 
 export type ControllerName = keyof typeof controllerFiles

@@ -75,6 +75,12 @@ export const HardwareEvent = [
   Schema.Struct({ type: Schema.tag("machine.clockJumped"), by_ms: Schema.Number }),
   /** The monotonic clock now runs at `rate`; 1 is the correct rate. */
   Schema.Struct({ type: Schema.tag("machine.clockRateChanged"), rate: Schema.Number }),
+  // Actor "machine/<name>", chart "hardware.device", entity: the device's name.
+  /** The device stops working. */
+  Schema.Struct({ type: Schema.tag("device.failed"), driver: Schema.String, name: Schema.String }),
+  /** The device works again. */
+  Schema.Struct({ type: Schema.tag("device.repaired"), driver: Schema.String, name: Schema.String }),
+
   // Actor "machine/<name>", chart "hardware.virtualMachine", entity: the machine's name.
   /** The virtual machine runs on `host`. */
   Schema.Struct({ type: Schema.tag("vm.placed"), host: Schema.String }),

@@ -11,10 +11,10 @@ export const SchedulerEvent = [
   Schema.Struct({ type: Schema.tag("schedulerProcess.led") }),
 
   // Chart "scheduler.queuePod", entity: pod uid.
-  /** The scheduler observed an unbound pod. `gated`: it has scheduling gates. */
+  /** The scheduler observed an unbound pod. `gated`: it has scheduling gates, or lacks a ResourceClaim. */
   Schema.Struct({ type: Schema.tag("schedulingQueue.added"), pod: Schema.String, priority: Schema.Number,
     gated: Schema.Boolean }),
-  /** The pod's last scheduling gate was removed. */
+  /** The pod has no scheduling gate any more, and its ResourceClaims exist. */
   Schema.Struct({ type: Schema.tag("schedulingQueue.ungated") }),
   /** The pod is popped for an attempt. `attempts` counts this one. */
   Schema.Struct({ type: Schema.tag("schedulingQueue.popped"), attempts: Schema.Number }),

@@ -5,6 +5,7 @@
  */
 import { apiVersionOf, isResource, type Kind, kinds, type Resource, resources, typedResources } from "#model/kinds.ts"
 import { isStoredResource, storedKinds, storedResources } from "#model/kinds/stored.ts"
+import { deviceResources } from "#model/objects/devices.ts"
 import type { ObjectMeta } from "#model/objects/metadata.ts"
 
 /** "plural.group", where the group has a dot. */
@@ -103,21 +104,34 @@ const countedBy = ({ kind, spec }: Manifest): ReadonlyArray<string> => kind !== 
   : Object.keys((spec as { readonly hard?: object } | null | undefined)?.hard ?? {})
     .map((name) => name.endsWith("/devices") ? "resourceclaims" : name.replace(/^count\//, "").split(".")[0]!)
 
+/** True for a pod with resourceClaims, and for an object that has such a pod's template. */
+const claimsDevices = (object: unknown): boolean => {
+  const { jobTemplate, resourceClaims, template } = ((object as Manifest | null)?.spec ?? {}) as Record<string, unknown>
+  const inner = template ?? jobTemplate
+  return inner === undefined ? Array.isArray(resourceClaims) && resourceClaims.length > 0 : claimsDevices(inner)
+}
+
 /** The `topology.resources` with which a cluster accepts these objects, sorted. */
 export const resourcesFor = (objects: Iterable<Manifest>): ReadonlyArray<string> => {
   const needed = new Set<string>()
   for (const object of objects) {
     const own = resourceNamed(`${String(object.apiVersion)}/${String(object.kind)}`) ?? ""
     for (const one of [own, ...countedBy(object)]) if (builtInKind(one)?.isOptional === true) needed.add(one)
+    if (claimsDevices(object)) needed.add("resourceclaims")
   }
   return [...needed].sort()
 }
 
+/** Whether a cluster with these `topology.resources` has Dynamic Resource Allocation. */
+export const hasDevices = (listed: ReadonlyArray<string> = []): boolean =>
+  deviceResources.some((resource) => listed.includes(resource))
+
 /** The built-in resources that a cluster with these `topology.resources` serves, in the order of the tables. */
 export const servedResources = (listed: ReadonlyArray<string> = []): ReadonlyArray<string> => {
   const hasRevisions = listed.includes("statefulsets") || listed.includes("daemonsets")
-  return listed.length === 0 ? resources : builtInResources.filter((one) =>
-    builtInKind(one)!.isOptional !== true || listed.includes(one) || (hasRevisions && one === "controllerrevisions"))
+  const all = [...listed, ...hasRevisions ? ["controllerrevisions"] : [], ...hasDevices(listed) ? deviceResources : []]
+  return listed.length === 0 ? resources
+    : builtInResources.filter((one) => builtInKind(one)!.isOptional !== true || all.includes(one))
 }
 
 /** False for a resource whose objects are only validated and stored, as those of every custom resource are. */

@@ -5,7 +5,7 @@
  * Source: discovery of a kube-apiserver 1.36.3; PrepareForCreate and PrepareForUpdate of each kind's strategy in
  * kubernetes pkg/registry, v1.36 (generations).
  */
-import type { Generations, Kind } from "#model/kinds.ts"
+import { type Generations, type Kind, kinds } from "#model/kinds.ts"
 import { guaranteedMeta } from "#model/objects/metadata.ts"
 
 const row = (
@@ -20,7 +20,6 @@ const admission = "admissionregistration.k8s.io"
 const flowControl = "flowcontrol.apiserver.k8s.io"
 const networking = "networking.k8s.io"
 const rbac = "rbac.authorization.k8s.io"
-const devices = "resource.k8s.io"
 const storage = "storage.k8s.io"
 
 export const storedKinds = {
@@ -54,11 +53,11 @@ export const storedKinds = {
   validatingadmissionpolicybindings: row(admission, "ValidatingAdmissionPolicyBinding", "Cluster", "spec"),
   validatingwebhookconfigurations: row(admission, "ValidatingWebhookConfiguration", "Cluster", "given"),
   runtimeclasses: row("node.k8s.io", "RuntimeClass", "Cluster", "given"),
-  deviceclasses: row(devices, "DeviceClass", "Cluster", "spec"),
-  resourceclaims: row(devices, "ResourceClaim", "Namespaced", "given", withStatus),
-  resourceclaimtemplates: row(devices, "ResourceClaimTemplate", "Namespaced", "given"),
-  resourceslices: row(devices, "ResourceSlice", "Cluster", "spec",
-    { selectableFields: ["spec.nodeName", "spec.driver"] }),
+  /** @deprecated These four kinds are simulated: use `kinds`. */
+  deviceclasses: kinds.deviceclasses,
+  resourceclaims: kinds.resourceclaims,
+  resourceclaimtemplates: kinds.resourceclaimtemplates,
+  resourceslices: kinds.resourceslices,
   flowschemas: row(flowControl, "FlowSchema", "Cluster", "spec", withStatus),
   prioritylevelconfigurations: row(flowControl, "PriorityLevelConfiguration", "Cluster", "spec", withStatus),
   customresourcedefinitions: row("apiextensions.k8s.io", "CustomResourceDefinition", "Cluster", "spec", {

@@ -25,8 +25,8 @@ describe("the table of fields", () => {
   })
 
   it("notices a field without a row", () => {
-    const fields = fieldsBelow(structOf(builtInKind("resourceclaims").schema))
-    expect(withoutRow(fields)).toEqual(["ResourceClaimSpec.devices"])
+    const fields = fieldsBelow(structOf(builtInKind("clusterrolebindings").schema))
+    expect(withoutRow(fields)).toEqual(["ClusterRoleBinding.roleRef", "ClusterRoleBinding.subjects"])
   })
 
   it("has no row that the schemas lack", () => {
@@ -57,7 +57,6 @@ describe("a field that can decide whether a pod runs", () => {
   const volumeMounts = [{ name: "logs", mountPath: "/logs", subPathExpr: "$(POD)" }]
 
   it.each([
-    ["resourceClaims", { resourceClaims: [{ name: "gpu" }] }, { resourceClaims: [] }],
     ["schedulerName", { schedulerName: "volcano" }, { schedulerName: "" }],
     ["securityContext.sysctls", sysctl("net.core.somaxconn"), sysctl("net/ipv4/tcp_syncookies")],
     ["os", { os: { name: "windows" } }, { os: { name: "windows" }, nodeSelector: { "kubernetes.io/os": "windows" } }],

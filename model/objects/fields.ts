@@ -7,6 +7,7 @@
 import { annotations } from "#model/objects/fields/annotations.ts"
 import { clusterFields } from "#model/objects/fields/cluster.ts"
 import { containerFields } from "#model/objects/fields/container.ts"
+import { deviceFields } from "#model/objects/fields/devices.ts"
 import { networkFields } from "#model/objects/fields/network.ts"
 import { podFields } from "#model/objects/fields/pod.ts"
 import type { Row, Table } from "#model/objects/fields/row.ts"
@@ -17,6 +18,7 @@ export const fields: Table = {
   ...podFields,
   ...containerFields,
   ...storageFields,
+  ...deviceFields,
   ...networkFields,
   ...workloadFields,
   ...clusterFields

@@ -34,6 +34,8 @@ const chart = decisionChart<View, Preference | Write>({
     nominatedTo: "For each node, the pods that are nominated to it.",
     storage: `The claims, volumes, StorageClasses, CSINodes and VolumeAttachments that the cycle has read, and the
       storage capacity of each class that has one.`,
+    devices: `The ResourceClaims, DeviceClasses and ResourceSlices, for a pod with resourceClaims. If absent, such a pod
+      may fail a filter on any node.`,
     budgets: "The PodDisruptionBudgets.",
     lowestPriority: "Absent for a scheduler. Plimsoll notes here the lowest priority that any pod has had.",
     changedNodes: "Absent for a scheduler. Plimsoll notes here the only nodes on which the pod may newly fit."
@@ -48,7 +50,8 @@ const chart = decisionChart<View, Preference | Write>({
   },
   work: {
     binding: `The pod is waiting, has no PVCs, and fits on a node. It must also fit if the scheduler holds a place for
-      each other unbound pod that has PVCs or may have preempted.`
+      each other unbound pod that has PVCs or may have preempted. Each of its ResourceClaims must be allocated on that
+      node, or must have no other consumer and a possible allocation there, by the rule allocatesDevices.`
   },
   terms,
   states: {

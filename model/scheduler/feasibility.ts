@@ -1,8 +1,10 @@
 /** Whether a pod passes all filters on a node in one view, whichever of its unconfirmed pods the scheduler counts. */
 import { hasClaims } from "#model/controllers/volume-protection.ts"
+import { hasDeviceClaims } from "#model/objects/devices.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
+import { canMeetClaims } from "#model/scheduler/devices/satisfiable.ts"
 import { add, allocatableOf, isAllowedOn, lacks, type Sums } from "#model/scheduler/fit.ts"
 import {
   domainOf,
@@ -30,14 +32,15 @@ export class Feasibility {
     this.#view = view
   }
 
-  /** True if the node may be feasible. It assumes that the pod's volumes allow the node. */
+  /** True if the node may be feasible. It assumes that the pod's volumes and devices allow the node. */
   mayFit(node: Node, removes: Removes = removesNone): boolean {
     return this.#mayResultIn(true, node, removes)
   }
 
   mayReject(node: Node, removes: Removes = removesNone): boolean {
     if (this.#mayResultIn(false, node, removes)) return true
-    const { cluster, pod, storage, unconfirmed } = this.#view
+    const { cluster, devices, pod, storage, unconfirmed } = this.#view
+    if (hasDeviceClaims(pod) && (devices === undefined || !canMeetClaims(devices, pod, node))) return true
     if (!hasClaims(pod)) return false
     const staying = cluster.placed.filter((other) => other.node !== node || !removes(other.pod))
     const assumed = unconfirmed.map((other) => onNode(other.pod, other.node ?? ""))

@@ -45,7 +45,7 @@ export const chart = setup({
   },
   guards: {
     isGated: described(
-      "The pod has scheduling gates: event.gated is true.",
+      "The pod has scheduling gates, or lacks a ResourceClaim: event.gated is true.",
       ({ event }) => event.type === "schedulingQueue.added" && event.gated
     ),
     isNextAttempt: described(

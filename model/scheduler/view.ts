@@ -5,6 +5,7 @@ import type { PodDisruptionBudget } from "#model/objects/pod-disruption-budget.t
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
+import type { Inventory } from "#model/scheduler/devices/inventory.ts"
 import { add, hasDefaultScheduler, type Labelled, nodeOf, type Sums } from "#model/scheduler/fit.ts"
 import { type Placed, requiredTerms } from "#model/scheduler/inter-pod-constraints.ts"
 import { type NamespaceCache, namespacesIn, type NamespaceTest } from "#model/scheduler/namespaces.ts"
@@ -146,6 +147,8 @@ export interface View {
   /** The pods that are surely nominated to the node. */
   readonly nominatedTo: (node: string) => ReadonlyArray<Pod>
   readonly storage: Storage
+  /** If absent, the ResourceClaims of a pod may exclude any node. */
+  readonly devices?: Inventory | undefined
   /** For each PodDisruptionBudget, the states that the scheduler may have read. Undefined stands for its absence. */
   readonly budgets: () => ReadonlyArray<ReadonlyArray<PodDisruptionBudget | undefined>>
   /** If present, no pod has ever had a lower priority, so a pod of this priority has never preempted. */

@@ -1,4 +1,5 @@
 /** Says why a pod does not work, in the words of the scheduler and the kubelet. */
+import { claimNameFor, isReservedFor } from "#model/objects/devices.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import { isReady } from "#model/objects/pod/phase.ts"
 import { problemWith, volumeReferences } from "#model/objects/pod/references.ts"
@@ -14,6 +15,7 @@ export interface Reason {
 const fieldsOfMessages: ReadonlyArray<readonly [RegExp, ...fields: Array<string>]> = [
   [/topology spread/, "topologySpreadConstraints"], [/anti-affinity/, "affinity.podAntiAffinity"],
   [/pod affinity/, "affinity.podAffinity"], [/Insufficient/, "containers[0].resources"],
+  [/allocate all claims|device class|resourceclaim|CEL/, "resourceClaims"],
   [/free ports/, "containers[0].ports"], [/[vV]olume/, "volumes"], [/affinity\/selector/, "nodeSelector"]
 ]
 
@@ -23,6 +25,25 @@ const unscheduled = ({ spec, status }: Pod): Reason => {
   const field = fieldsOfMessages.find(([pattern]) => pattern.test(message))?.[1]
   return { text: `is not scheduled: ${message}`,
     field: field === "nodeSelector" && spec.nodeSelector === undefined ? "affinity" : field }
+}
+
+/** The pod's status does not show that it waits for a ResourceClaim, so this looks at the objects themselves. */
+const withoutDevices = (pod: Pod, state: ApplicationState): Reason | undefined => {
+  const { namespace } = pod.metadata
+  for (const [index, entry] of (pod.spec.resourceClaims ?? []).entries()) {
+    const { resourceClaimName: name, resourceClaimTemplateName: template } = entry
+    const field = `resourceClaims[${index}]`
+    const claim = state.get("resourceclaims", namespace, claimNameFor(pod, entry) ?? "")
+    if (claim !== undefined) {
+      if (pod.spec.nodeName === undefined || isReservedFor(claim, pod)) continue
+      return { field, text: `cannot start: the ResourceClaim ${claim.metadata.name} is not reserved for it` }
+    }
+    if (template === undefined) return { field, text: `waits for the ResourceClaim ${name}, which does not exist` }
+    return state.get("resourceclaimtemplates", namespace, template) === undefined
+      ? { field, text: `waits for the ResourceClaimTemplate ${template}, which does not exist` }
+      : { field, text: `has no ResourceClaim of the template ${template}; a quota or a policy may refuse it` }
+  }
+  return undefined
 }
 
 const claimsOf = (pod: Pod): ReadonlyArray<string> =>
@@ -59,7 +80,7 @@ const restarting = (pod: Pod, { lastState, name, restartCount }: ContainerStatus
 
 export const reasonOf = (pod: Pod, state: ApplicationState): Reason => {
   const { metadata, spec, status } = pod
-  if (spec.nodeName === undefined) return unscheduled(pod)
+  if (spec.nodeName === undefined) return withoutDevices(pod, state) ?? unscheduled(pod)
   if (state.isLost(spec.nodeName)) {
     const terminating = metadata.deletionTimestamp === undefined ? "" : "terminating "
     return { text: `is ${terminating}on the lost node ${spec.nodeName}` }
@@ -78,7 +99,9 @@ export const reasonOf = (pod: Pod, state: ApplicationState): Reason => {
     return { text: `cannot start container ${waiting.name}: ${reason}: ${message}`,
       field: index < 0 ? "initContainers" : `containers[${index}]` }
   }
-  if (status.phase === "Pending") return unmounted(pod, state) ?? { text: `is Pending on ${spec.nodeName}` }
+  if (status.phase === "Pending") {
+    return unmounted(pod, state) ?? withoutDevices(pod, state) ?? { text: `is Pending on ${spec.nodeName}` }
+  }
   if (isReady(pod)) return { text: "has only just become ready" }
   const { message = status.message ?? status.phase } = status.conditions?.find(({ type }) => type === "Ready") ?? {}
   const index = spec.containers.findIndex(({ name }) => containers.some((one) => one.name === name && !one.ready))

@@ -18,7 +18,7 @@ import { locate } from "#model/kinds/catalogue.ts"
 
 const kept = ["pods", "replicasets", "deployments", "statefulsets", "daemonsets", "jobs", "cronjobs", "services",
   "endpointslices", "horizontalpodautoscalers", "poddisruptionbudgets", "persistentvolumeclaims", "nodes",
-  "secrets", "configmaps", "replicationcontrollers"] as const
+  "secrets", "configmaps", "replicationcontrollers", "resourceclaims", "resourceclaimtemplates"] as const
 type Kept = typeof kept[number]
 export const isKept = (resource: string | undefined): resource is Kept => kept.some((other) => other === resource)
 export const workloadResources =

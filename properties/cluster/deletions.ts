@@ -7,6 +7,7 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
+import { isDone } from "#model/controllers/resource-claim/claim-decision.ts"
 import { expiresAt_ms } from "#model/controllers/ttl-after-finished.ts"
 import {
   type ApiObject, keyOf, kinds, type Objects, type Resource, resourceOfKind, typedResources
@@ -79,6 +80,7 @@ const reasons: { readonly [R in Resource]?: (past: Past, object: Objects[R]) => 
         outcome === "Failed" ? failedJobsHistoryLimit : successfulJobsHistoryLimit)
     })
   },
+  resourceclaims: (past, claim) => past.owner("pods", claim).some(isDone),
   endpointslices: () => true,
   volumeattachments: () => true
 }

@@ -8,12 +8,12 @@
  * exist but are unhealthy, which other properties cover.
  */
 import type { Line } from "#model/events.ts"
-import { hasClaims } from "#model/controllers/volume-protection.ts"
 import { keyOf } from "#model/kinds.ts"
 import { priority_min, provision_ms_max } from "#model/limits/controllers/node-group.ts"
 import type { Pod, PodSpec } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { isActive } from "#model/pod/phase.ts"
+import { hasAnyClaims } from "#model/scheduler/devices/inventory.ts"
 import { CloudMachines } from "#properties/framework/obstacles/cloud-machines.ts"
 import { changesByItself } from "#properties/cluster/quiescence.ts"
 import { mayBeRejected, recovery_ms, Restrictions } from "#properties/controller/rejections.ts"
@@ -62,7 +62,7 @@ const shortfalls = (history: History, places: Places, frozen: () => ReadonlyArra
   }
   return (set: ReplicaSet): string | undefined => {
     const pods = now.pods.by("owner", set.metadata.uid).filter(isActive)
-    if (pods.some(hasClaims)) return undefined
+    if (pods.some(hasAnyClaims)) return undefined
     if (pods.length < set.spec.replicas) return `has ${pods.length} of ${set.spec.replicas} pods`
     for (const pod of pods) {
       const what = describeWait(pod)

@@ -28,7 +28,8 @@ const end_ms = lines.at(-1)!.at_ms
 const others: Array<Line> = []
 const { capacity, zone } = worker("")
 const cloud = { groups: [{ name: "workers", zone, capacity, size_min: 2, size_max: 2 }], quota: 2 }
-const resources = ["horizontalpodautoscalers", "statefulsets", "daemonsets", "customresourcedefinitions"]
+const resources = ["horizontalpodautoscalers", "statefulsets", "daemonsets", "customresourcedefinitions",
+  "resourceclaims"]
 const template = { containers: [{ name: "main", image: "web" }] }
 run({ ...input, topology: { ...input.topology, hasStorage: true, cloud, resources }, operations: [
   { id: 1, at_ms: 10_000, type: "deployment.create", name: "shop-0", replicas: 2, template },
@@ -215,6 +216,12 @@ const liesOfOthers: typeof lies = {
   "ephemeral-volume.converges": [[withObject("pods", { kind: "Pod", metadata: stray, status: {},
     spec: { ...template, volumes: [{ name: "tmp", ephemeral: { volumeClaimTemplate: { spec: {} } } }] } }),
   /stray-tmp/]],
+  "resource-claim.pods-converge": [[both(
+    withObject("resourceclaimtemplates", { kind: "ResourceClaimTemplate", metadata: { ...stray, uid: "template" } }),
+    withObject("pods", { kind: "Pod", metadata: stray, status: {},
+      spec: { ...template, resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "stray" }] } })), /entry gpu/]],
+  "resource-claim.claims-converge": [[withObject("resourceclaims", { kind: "ResourceClaim", metadata: stray, spec: {},
+    status: { allocation: {}, reservedFor: [{ resource: "pods", name: "gone", uid: "gone" }] } }), /for gone/]],
   "endpoint-slice-mirroring.converges": [[both(
     withObject("services", { kind: "Service", metadata: { ...stray, uid: "service" }, spec: {} }),
     withObject("endpoints", { kind: "Endpoints", metadata: stray,

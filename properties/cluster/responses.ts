@@ -21,7 +21,7 @@ const requestOf = ({ resource, subresource, verb }: Sent): string =>
 
 /** By component and request: the event that reports its success. */
 const successEvents: Readonly<Record<string, (request: string) => Event["type"] | undefined>> = {
-  // Node and pod status is written by controllers that emit no sync events.
+  // Node and pod status is written by controllers that emit no sync events, except for a pod's ResourceClaims.
   "controller-manager": (request) => /^(update|patch) (nodes|pods)\/status/.test(request) ? undefined : "sync.wrote",
   "cloud-controller-manager": (request) =>
     request === "update nodes" || request.includes("services") ? "sync.wrote" : undefined,
@@ -78,7 +78,8 @@ const end = ({ marked, open, sent: all }: Requester, line: Line, ending: Ending)
     return
   }
   const [request, by] = [requestOf(sent), component(line.actor)]
-  const reportType = successEvents[by]?.(request)
+  const isOfClaimSync = sent.sync?.key.startsWith("resource_claim_pod:") === true
+  const reportType = isOfClaimSync ? "sync.wrote" : successEvents[by]?.(request)
   if (failureOf(ending) !== undefined) {
     if (reportType === "sync.wrote") open.push({ line, ending, sent, request, reportType: "sync.failed" })
   } else if (reportType !== undefined) open.push({ line, ending, sent, request, reportType })
@@ -233,13 +234,13 @@ const reasonsOf: Readonly<Record<string, Reasons>> = {
 }
 /** The resources that are created without batches, by syncs that plan `acts` instead of creations. */
 const unbatched: ReadonlySet<string> = new Set(["endpointslices", "replicasets", "persistentvolumes",
-  "jobs", "storageclasses", "volumeattachments", "controllerrevisions", "persistentvolumeclaims"])
+  "jobs", "storageclasses", "volumeattachments", "controllerrevisions", "persistentvolumeclaims", "resourceclaims"])
 const reasonFor = (sent: Sent, actor: string): string | undefined => {
   if (component(actor) === "controller-manager" && sent.resource !== "nodes") {
     if (sent.verb === "create") return unbatched.has(sent.resource) ? undefined : "create"
-    // Binding a claim also updates the status of its volume.
+    // Binding a claim also updates the status of its volume, and the sync of a pod that of its ResourceClaims.
     if (sent.verb === "update" && sent.subresource === "status" && sent.resource !== "pods"
-      && sent.resource !== "persistentvolumes") return `report ${sent.key}`
+      && sent.resource !== "persistentvolumes" && sent.resource !== "resourceclaims") return `report ${sent.key}`
   }
   switch (`${component(actor)} ${requestOf(sent)}`) {
     case "scheduler create pods/binding":

@@ -21,7 +21,7 @@ const isByComponent = ({ actor }: Request): boolean =>
 /** The fields of a spec that components set. Undefined for a resource whose objects components write as a whole. */
 const managedIn = (resource: string): ReadonlyArray<string> | undefined => {
   switch (resource) {
-    case "endpointslices": case "csinodes": return undefined
+    case "endpointslices": case "csinodes": case "resourceslices": return undefined
     case "pods": return ["nodeName"]
     case "nodes": return ["taints", "podCIDR", "podCIDRs", "providerID"]
     case "replicasets": return ["replicas", "minReadySeconds"]

@@ -39,10 +39,17 @@ export const unlessObserved = (
 ): ReadonlyArray<Postponement> => {
   const [, last] = history.now[resource].history(key)
   const uid = last?.object?.metadata.uid
-  return uid !== undefined && wasMissed(history, part, resource, uid)
-    ? [{ exemption: missedByRelist, until_ms: Infinity }]
-    : []
+  return uid === undefined ? [] : unlessUidObserved(history, part, resource, uid)
 }
+
+/** What the controller may wait for before it reacts to the deletion of this object. */
+export const unlessUidObserved = (
+  history: History,
+  part: Replaceable,
+  resource: Resource,
+  uid: string
+): ReadonlyArray<Postponement> =>
+  wasMissed(history, part, resource, uid) ? [{ exemption: missedByRelist, until_ms: Infinity }] : []
 
 /**
  * The last state of the object that had the subject's name before it, if an external controller's informer may have

@@ -53,7 +53,7 @@ const bySubject: Readonly<Record<string, Source>> = {
   operation: "users", step: "users", metrics: "users", operator: "users",
   run: "faults", phase: "faults", fault: "faults",
   machine: "machines", vm: "machines", network: "machines", nic: "machines", disk: "machines", clock: "machines",
-  registry: "machines", image: "runtimes",
+  registry: "machines", device: "machines", image: "runtimes",
   process: "processes",
   webhook: "raft",
   volume: "storage", directory: "storage", files: "storage",

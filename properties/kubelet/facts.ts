@@ -5,6 +5,7 @@ import { statusesIn } from "#model/kubelet/runs.ts"
 import {
   podResync_ms, runtimeRequestTimeout_ms, statusFullSync_ms, syncErrorBackOff_ms, syncErrorJitter
 } from "#model/limits/kubelet.ts"
+import { hasDeviceClaims } from "#model/objects/devices.ts"
 import type { Container, ContainerStatus, Pod, PodSpec } from "#model/objects/pod.ts"
 import { referencesOf } from "#model/objects/pod/references.ts"
 import { containersOf, initsOf, isSidecar } from "#model/objects/pod/roles.ts"
@@ -113,6 +114,7 @@ export const isPlain = (pod: Pod): boolean => initsOf(pod.spec).length === 0 && 
 export const isPlainExceptInits = ({ spec }: Pod): boolean => (spec.ephemeralContainers ?? []).length === 0
   && containersOf(spec).every(({ lifecycle }) => lifecycle === undefined)
   && (spec.volumes ?? []).every(({ projected }) => projected !== undefined) && referencesOf(spec).length === 0
+  && !hasDeviceClaims({ spec })
 
 type NodePart = NonNullable<Declaration["uses"]>[number] & { readonly needs: NonNullable<Declaration["needs"]> }
 /** The fields of a declaration whose callbacks read these parts of the history, the pods and the Nodes. */

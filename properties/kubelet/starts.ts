@@ -2,6 +2,7 @@
 import type { Line } from "#model/events.ts"
 import { specification, type View, type Write } from "#model/kubelet/starts/decision.ts"
 import { crashLoopBackOff_ms, runtimeRequestTimeout_ms } from "#model/limits/kubelet.ts"
+import { hasDeviceClaims } from "#model/objects/devices.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"
 import { sidecarsOf } from "#model/objects/pod/roles.ts"
 import { isActive } from "#model/pod/phase.ts"
@@ -145,6 +146,7 @@ class StartObserver {
   #mayWait(pod: Pod): boolean {
     return (
       referencesOf(pod.spec).length > 0 ||
+      hasDeviceClaims(pod) ||
       endOf_ms(this.#waits.ofVolumes(pod)) === Infinity ||
       hasRefusedContainer(pod.spec) ||
       sidecarsOf(pod.spec).some((sidecar) => this.#mayBeUnstarted(pod, sidecar)) ||

@@ -1,9 +1,9 @@
 /** The optional profile "scores": a binding goes to a node with the highest score, in some view of the scheduler. */
-import { hasClaims } from "#model/controllers/volume-protection.ts"
 import { feasibleNodes_min } from "#model/limits/scheduler.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import { type Preference, preferenceRules } from "#model/scheduler/binding-rules.ts"
+import { hasAnyClaims } from "#model/scheduler/devices/inventory.ts"
 import { matchesSelector, nodeOf } from "#model/scheduler/fit.ts"
 import { onNode, type View } from "#model/scheduler/view.ts"
 import type { History } from "#properties/framework/history.ts"
@@ -45,7 +45,7 @@ const judge = (history: History, binding: Decision, hindsight: Hindsight | undef
     .versions(line.entity)
     .some(({ object }) => object?.status.nominatedNodeName === name)
   const nodeCount = history.now.nodes.all().length
-  if (wasNominated || hasClaims(binding.pod) || nodeCount < 2 || nodeCount >= feasibleNodes_min) return undefined
+  if (wasNominated || hasAnyClaims(binding.pod) || nodeCount < 2 || nodeCount >= feasibleNodes_min) return undefined
   const assumed = hindsight?.assumed ?? []
   if (assumed.length > unconfirmed_max || assumed.some(({ node }) => node === undefined)) return podsInFlight
   if (hindsight?.hasLostStatus(binding.pod) === true) return { name: "lost-write" }

@@ -15,6 +15,7 @@ import { request_ms } from "#properties/framework/history/bounds.ts"
 import { writerOf } from "#properties/framework/history/clients.ts"
 import { failsOneWrite } from "#properties/framework/history/recovery.ts"
 import { refOfKey } from "#properties/framework/object-ref.ts"
+import { lacksDeviceClaim, waitsForClaim } from "#properties/framework/obstacles/devices.ts"
 import {
   about, always, eventually, type MonitorResult, needing, type Property, satisfied, withTraits
 } from "#properties/framework/property.ts"
@@ -49,7 +50,7 @@ const attemptsEveryPod = eventually({
   id: "scheduler.pending-pod-reported",
   says: "at quiescence every pod that waits for the scheduler is bound or reports why not",
   releasedBy: ["pods/status", "pods/binding"],
-  invariants: [68], each: "pods", needs: ["leases", "times"], optional: ["persistentvolumeclaims"],
+  invariants: [68], each: "pods", needs: ["leases", "times"], optional: ["persistentvolumeclaims", "resourceclaims"],
   while: (pod) => nodeOf(pod) === "" && pod.metadata.deletionTimestamp === undefined && !isOver(pod)
     && hasDefaultScheduler(pod) && (pod.spec.schedulingGates ?? []).length === 0,
   // A renewal of the Lease shows that a scheduler has had the time for a cycle and its write.
@@ -62,7 +63,8 @@ const attemptsEveryPod = eventually({
     return (history.holders.of("kube-scheduler", changed_ms)?.renewed_ms ?? -Infinity) - changed_ms < request_ms
   } }, { name: "waits-for-provisioner",
     reason: "The scheduler has selected a node for a PVC of the pod, and waits up to ten minutes for its volume.",
-    when: (pod, { history }) => claimsOf(pod).some((key) => isBeingProvisioned(history, key)) }],
+    when: (pod, { history }) => claimsOf(pod).some((key) => isBeingProvisioned(history, key)) },
+  { ...waitsForClaim, when: (pod, { now }) => lacksDeviceClaim(now, pod) }],
   check: ({ status: { conditions = [] } }) => conditions.some(({ reason, status, type }) =>
     type === "PodScheduled" && status === "False" && reason !== "SchedulingGated")
     || "is pending, but no scheduler has set PodScheduled=False with a reason"

@@ -1,5 +1,6 @@
 /** Connects the scheduler's specification to the facts of a run. */
 import { podInitialBackoff_ms, podMaxBackoff_ms, backoffOrderingWindow_ms } from "#model/limits/scheduler.ts"
+import { hasDeviceClaims } from "#model/objects/devices.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { specification } from "#model/scheduler/decision.ts"
@@ -10,6 +11,7 @@ import { isPending, type View, type Write } from "#model/scheduler/view.ts"
 import { omittedWakeUps } from "#model/scheduler/wake-ups.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { slow, viewLag_ms } from "#properties/framework/history/bounds.ts"
+import { inventoryResources } from "#properties/framework/obstacles/devices.ts"
 import type { Exemption } from "#properties/framework/property.ts"
 import { CommittedCluster, type LoggedChange } from "#properties/framework/obstacles/committed-cluster.ts"
 import {
@@ -18,6 +20,7 @@ import {
   unknownNamespace
 } from "#properties/framework/obstacles/constraints.ts"
 import { Decisions } from "#properties/scheduler/decisions.ts"
+import { changesInventory, deviceWaits } from "#properties/scheduler/devices/waits.ts"
 import { schedulingQueue } from "#properties/scheduler/placements.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
 import { newestView } from "#properties/scheduler/views.ts"
@@ -73,6 +76,8 @@ const waitsOf = (history: History, pod: Pod, cause: Change | undefined): Readonl
   if (cause === undefined && history.end_ms === undefined) return []
   if (dependsOnUnknownNamespace(history, pod)) return [{ exemption: unknownNamespace, until_ms: Infinity }]
   const waits = [...waitsForFlush(history, pod, cause?.revision ?? Infinity)]
+  for (const { at_ms, exemption } of deviceWaits(history, pod))
+    waits.push({ exemption, until_ms: flushedBy_ms(history, at_ms) })
   const ahead = cause === undefined ? 0 : history.part(CommittedCluster).waitingAt(cause.line) - 1
   if (ahead > 0) waits.push({ exemption: podsAhead, until_ms: cause!.line.at_ms + perPodAhead_ms * ahead })
   return waits
@@ -96,6 +101,10 @@ const observer = (history: History): Observer<View, Write> => {
     },
     subjectsAt: (line) => {
       if (clusters.concernsAll(line)) return "all"
+      if (changesInventory(line)) {
+        const waiting = history.now.pods.all().filter((pod) => hasDeviceClaims(pod) && isPending(pod))
+        return waiting.map(({ metadata }) => metadata.uid)
+      }
       const change = committed(line, "pods")
       const wasUnbound = change && nodeOf(change.type === "object.updated" ? change.previous : change.object) === ""
       return wasUnbound === true ? [line.entity] : []
@@ -114,8 +123,8 @@ export const scheduler: Component<View, Write> = {
   process: "scheduler",
   queues: [schedulingQueue],
   of: "pods",
-  reads: ["pods", "nodes", "namespaces"],
-  optional: ["namespaces"],
+  reads: ["pods", "nodes", "namespaces", ...inventoryResources],
+  optional: ["namespaces", ...inventoryResources],
   specification,
   explainsItself: true,
   // An attempt that finds no node need not make a request, so each pod is allowed the longest back-off.

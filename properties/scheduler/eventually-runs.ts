@@ -10,7 +10,7 @@ import { Waits, whileBlocked } from "#properties/kubelet/waits.ts"
 
 export const podIsScheduled: LeadsTo = guarantee({
   id: "scheduler.feasible-pod-scheduled",
-  says: "every pod without claims that fits on a node is eventually scheduled",
+  says: "every pod without PVCs that fits on a node is eventually scheduled",
   invariants: [68],
   by: scheduler,
   lacks: ({ pod }) => isPending(pod) ? "it has no node" : undefined,
@@ -22,14 +22,14 @@ export const podIsScheduled: LeadsTo = guarantee({
 export const bindsPromptly: LeadsTo = prompt(scheduler, {
   id: "scheduler.binds-promptly",
   aliases: ["scheduler.active-pod-popped", "scheduler.unschedulable-pod-requeued"],
-  says: "the scheduler binds a pod without claims that fits on a node within its backoff and a few seconds",
+  says: "the scheduler binds a pod without PVCs that fits on a node within its backoff and a few seconds",
   invariants: [68, 70],
   work: { binding: "pod.bound" }
 })
 
 export const nothingIsDue: Eventually = settled(scheduler, {
   id: "scheduler.converges",
-  says: "at quiescence no pod without claims waits for the scheduler although it fits on a node",
+  says: "at quiescence no pod without PVCs waits for the scheduler although it fits on a node",
   invariants: [68]
 })
 
@@ -39,8 +39,8 @@ const start_ms = 180_000 // ASSUMED
 /** A kubelet that rejects the pod marks it Failed. */
 export const boundPodRuns: LeadsTo = needing(["pods", "nodes"], { inCore: true, ...guaranteeAfterFaults({
   id: "scheduler.scheduled-pod-runs",
-  says: "every pod without claims that is bound to a ready node eventually leaves the Pending phase",
-  optional: ["configmaps", "secrets"],
+  says: "every pod without PVCs that is bound to a ready node eventually leaves the Pending phase",
+  optional: ["configmaps", "secrets", "resourceclaims", "resourceslices"],
   while: (pod) => nodeOf(pod) !== "" && pod.status.phase === "Pending" && pod.metadata.deletionTimestamp === undefined,
   step: "start",
   uses: [Waits],

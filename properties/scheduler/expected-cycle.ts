@@ -1,6 +1,7 @@
 /** Applies model/scheduler/cycle.ts to the snapshot that a simulated scheduler reports. */
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import { feasibleNodes_min } from "#model/limits/scheduler.ts"
+import { hasDeviceClaims } from "#model/objects/devices.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { claimsOf } from "#model/objects/volume-constants.ts"
 import { type Cycle, evaluate } from "#model/scheduler/cycle.ts"
@@ -26,6 +27,7 @@ export const expectedCycle = (
   const snapshot = snapshots.of(actor)
   if (pod === undefined) return podUnknown
   if (snapshot.nodes.size >= feasibleNodes_min) return largeCluster
+  if (hasDeviceClaims(pod)) return claimsUncertain
   let around = snapshots.around(actor, pod, revision)
   if (hasClaims(pod)) {
     // A claim's node is decided with the first pod that uses it and written slightly later, even if that node has been

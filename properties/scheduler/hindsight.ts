@@ -3,10 +3,10 @@
  * has nominated. Only its later requests show them. So a decision that no view explains is checked again a little
  * later, and is a violation only if those pods do not explain it either.
  */
-import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { hasAnyClaims } from "#model/scheduler/devices/inventory.ts"
 import { nodeOf, priorityOf } from "#model/scheduler/fit.ts"
 import { isWaiting, nominationOf, type Unconfirmed } from "#model/scheduler/view.ts"
 import { committed, type History } from "#properties/framework/history.ts"
@@ -89,7 +89,7 @@ export class Hindsight {
 
   /** A binding that was abandoned leaves no trace of its node. */
   #mayHaveBeenElsewhere(pod: Pod, node: string): boolean {
-    if (this.isIncomplete || hasClaims(pod)) return true
+    if (this.isIncomplete || hasAnyClaims(pod)) return true
     // A recording shows no requests.
     if (writerOf(this.#decision.line) === undefined) return node === ""
     const bindings = this.#requests

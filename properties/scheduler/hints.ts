@@ -4,10 +4,10 @@
  * Source: the plugins' queueing hints (isSchedulableAfterNodeChange and the like: QueueSkip unless the node passes and
  * what the plugin reads of it has changed), scheduling_queue.go, v1.36.
  */
-import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
+import { hasAnyClaims } from "#model/scheduler/devices/inventory.ts"
 import { priorityOf, type Sums } from "#model/scheduler/fit.ts"
 import { changesAffinity, domainOf, keysOf, mattersTo, noNeighbours } from "#model/scheduler/inter-pod-constraints.ts"
 import { type KnownNode, plugins } from "#model/scheduler/plugins.ts"
@@ -232,7 +232,7 @@ export const wakeUpIsJustified = (history: History): (line: Line) => MonitorResu
       || (event.type === "schedulingQueue.returned" && event.reason !== "error" && event.woken)
     if (!isRequeued) return undefined
     const known = now.pods.known(entity)
-    if (known !== undefined && hasClaims(known)) return claimEvents
+    if (known !== undefined && hasAnyClaims(known)) return claimEvents
     const useless = "although no event could help it"
     const inFlight = clusterEvents.inFlight.get(actor) ?? []
     if (event.type !== "schedulingQueue.woken") return check(line, inFlight, true, useless)

@@ -1,9 +1,9 @@
 /** An unschedulable pod without claims is requeued when a node in its scheduler's cache becomes feasible for it. */
-import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
+import { hasAnyClaims } from "#model/scheduler/devices/inventory.ts"
 import { selectsNode } from "#model/scheduler/fit.ts"
 import { interPodFilters, isFirstOfKind, noNeighbours } from "#model/scheduler/inter-pod-constraints.ts"
 import type { NamespaceTest } from "#model/scheduler/namespaces.ts"
@@ -237,7 +237,7 @@ class WakeUps {
     else this.#blockedByPods.take(actor, entity)
     // Pods with claims can be blocked by more than nodes.
     const pod = this.#now.pods.get(entity)
-    if (pod !== undefined && hasClaims(pod)) return
+    if (pod !== undefined && hasAnyClaims(pod)) return
     let unschedulable = this.#unschedulable.get(actor)
     if (unschedulable === undefined) this.#unschedulable.set(actor, unschedulable = new Set())
     unschedulable.add(entity)

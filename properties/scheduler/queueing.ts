@@ -2,13 +2,13 @@
  * Which pods a scheduler attempts, in which order, and how soon again, as far as its requests show. Invariants 37, 69.
  * Source: plugins/{schedulinggates,queuesort}, backend/queue/backoff_queue.go, v1.36.
  */
-import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import { clockGrain_ms } from "#model/limits/client.ts"
 import { podInitialBackoff_ms } from "#model/limits/scheduler.ts"
 import { bindTimeout_ms } from "#model/limits/storage.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { hasAnyClaims } from "#model/scheduler/devices/inventory.ts"
 import { hasDefaultScheduler, nodeOf, priorityOf } from "#model/scheduler/fit.ts"
 import { isGated, isWaiting, type Write } from "#model/scheduler/view.ts"
 import { clockSkew } from "#properties/framework/exemptions.ts"
@@ -148,7 +148,7 @@ class FirstAttempts {
     this.#waitsSince.set(line.entity, line.seq)
     this.#lowestPriority = Math.min(this.#lowestPriority, priorityOf(pod))
     this.#highestPriority = Math.max(this.#highestPriority, priorityOf(pod))
-    if (!hasClaims(pod)) this.#fresh.set(line.entity, { pod, since: line, overtakers: [] })
+    if (!hasAnyClaims(pod)) this.#fresh.set(line.entity, { pod, since: line, overtakers: [] })
   }
 
   /** A watch delivers the pods in the order of their commits, and a list is queued before the first attempt. */

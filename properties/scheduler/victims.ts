@@ -5,9 +5,9 @@
  * deleted, and the preemption has failed unless all of them were.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { EventOf, Line } from "#model/events.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
+import { hasAnyClaims } from "#model/scheduler/devices/inventory.ts"
 import { nodeOf, priorityOf } from "#model/scheduler/fit.ts"
 import { ByActor } from "#properties/framework/by-actor.ts"
 import { committed, type History } from "#properties/framework/history.ts"
@@ -134,7 +134,7 @@ export const preemptionIsComplete = (history: History): (line: Line) => MonitorR
         const staying = preemption.victims.find((uid) => {
           const pod = now.pods.get(uid)
           // A victim in PreBind is not deleted: its binding is cancelled (PreemptPod in executor.go, v1.36).
-          return pod !== undefined && !hasDeletionTimestamp(pod) && (nodeOf(pod) !== "" || !hasClaims(pod))
+          return pod !== undefined && !hasDeletionTimestamp(pod) && (nodeOf(pod) !== "" || !hasAnyClaims(pod))
         })
         if (staying !== undefined) {
           return about([now.pods.known(entity), now.pods.known(staying)],

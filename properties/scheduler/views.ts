@@ -3,10 +3,10 @@
  * nominations, and the pods that placements.ts computes. Any other decision has each view that its writer could have
  * had.
  */
-import { hasClaims } from "#model/controllers/volume-protection.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { hasAnyClaims } from "#model/scheduler/devices/inventory.ts"
 import { Feasibility } from "#model/scheduler/feasibility.ts"
 import { nodeOf, priorityOf } from "#model/scheduler/fit.ts"
 import { Cluster, nominationOf, type Storage, type Unconfirmed, type View } from "#model/scheduler/view.ts"
@@ -87,7 +87,7 @@ export const unconfirmedPlacements = ({ cycle, write }: Decision, hindsight: Hin
   const settled = new Set(sure.map(uidOf))
   const isUnshown = ({ pod }: Unconfirmed): boolean => {
     const cached = cycle.caches.pods.known(uidOf(pod))
-    return (hindsight.isIncomplete || hasClaims(pod)) && cached !== undefined && nodeOf(cached) === ""
+    return (hindsight.isIncomplete || hasAnyClaims(pod)) && cached !== undefined && nodeOf(cached) === ""
   }
   return [...unconfirmed, ...guessed.filter(isUnshown)].filter(({ pod }) => !settled.has(uidOf(pod)))
 }

@@ -114,6 +114,17 @@ const plans: Readonly<Record<string, Plan>> = {
       { type: "claim.delete", name: "brief", at_ms: 80_000 }
     ]
   },
+  devices: {
+    topology: { resources: ["resourceclaims"] },
+    operations: [
+      create("resourceclaimtemplates", "gpu", { spec: { spec: {} } }),
+      {
+        type: "pod.create",
+        name: "once",
+        spec: { ...once, resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "gpu" }] }
+      }
+    ]
+  },
   cloud: {
     topology: { cloud: { groups: [{ name: "pool", zone: "a", capacity, size_min: 2, size_max: 3 }], quota: 5 } },
     operations: [

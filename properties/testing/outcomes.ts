@@ -33,9 +33,11 @@ export class Outcomes {
   readonly #commits = new Commits()
   readonly #isExternal: boolean
 
-  constructor({ isRecording = false, isExternal = false, replaced = "controller-manager" } = {}) {
+  constructor({
+    isRecording = false, isExternal = false, replaced = "controller-manager", resources = [] as ReadonlyArray<string>
+  } = {}) {
     this.#isExternal = isExternal
-    if (isExternal) this.event(0, "world", { type: "run.started", workers: [], replaced })
+    if (isExternal) this.event(0, "world", { type: "run.started", workers: [], replaced, resources })
     else if (!isRecording) {
       this.event(0, "world", { type: "run.started", workers: [] })
         .event(0, "machine/cp-0", { type: "process.started", process: manager })

@@ -13,6 +13,7 @@ import type { charts as namespaceCharts } from "#model/controllers/namespace.ts"
 import type { charts as nodeCharts } from "#model/controllers/node-ipam.ts"
 import type { charts as volumeCharts } from "#model/controllers/persistent-volume.ts"
 import type { charts as replicaSetCharts } from "#model/controllers/replica-set.ts"
+import type { charts as claimCharts } from "#model/controllers/resource-claim.ts"
 import type { charts as quotaCharts } from "#model/controllers/resource-quota.ts"
 import type { charts as statefulSetCharts } from "#model/controllers/stateful-set.ts"
 import { type ApiObject, isKind } from "#model/kinds.ts"
@@ -35,6 +36,7 @@ type Charts = typeof podCharts & typeof replicaSetCharts & typeof deploymentChar
   & typeof daemonSetCharts
   & typeof cronJobCharts
   & typeof autoscalerCharts
+  & typeof claimCharts
 type Life = StateOf<(typeof apiServerCharts)["api-server.object"]>
 type PodState = StateOf<Charts["pod.pod"]>
 type Named<K extends ApiObject["kind"]> = Extract<ApiObject, { readonly kind: K }>
@@ -100,6 +102,10 @@ const byKind: { readonly [K in ApiObject["kind"]]?: ChartMapping<K> } = {
     ({ status: { phase } }) => claimPhases[phase]),
   VolumeAttachment: whileLive("VolumeAttachment", "attach-detach.volumeAttachment", ({ status }) =>
     status.attached ? "attached" : "attaching"),
+  ResourceClaim: whileLive("ResourceClaim", "resource-claim.resourceClaim", ({ status }) => {
+    if (status.allocation === undefined) return "pending"
+    return (status.reservedFor ?? []).length > 0 ? "reserved" : "allocated"
+  }),
   CronJob: whileLive("CronJob", "cron-job.cronJob", ({ status }) =>
     (status.active ?? []).length > 0 ? "running" : "waiting"),
   HorizontalPodAutoscaler: whileLive("HorizontalPodAutoscaler", "horizontal-pod-autoscaler.autoscaler",

@@ -191,8 +191,7 @@ const queueingHint = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
       || anyTermMatches(requiredAntiAffinity(event.pod.pod), event.pod.pod, pod)
     // Other pods' anti-affinity may match the old labels, or affinity may match only the new ones.
     case "podUpdated": return event.pod.uid === uid && event.hasLabelChange
-    case "nodeDeleted":
-    case "claimChanged": return false
+    default: return false
   }
 }
 /**

@@ -158,7 +158,7 @@ const queueingHint = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
     case "podUpdated": return event.pod.uid === uid && constraints.some((one) =>
       isCounted(event.before, one) !== isCounted(pod, one) ||
       one.nodeTaintsPolicy === "Honor" && event.hasNewTolerations)
-    case "claimChanged": return false
+    default: return false
   }
 }
 

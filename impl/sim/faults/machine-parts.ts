@@ -1,7 +1,7 @@
-/** Hardware faults: memory errors, cooling failure and kernel hang. */
+/** Hardware faults: memory errors, failed devices, cooling failure and kernel hang. */
 import type { FaultEffects } from "#impl/sim/faults/effect.ts"
 
-export const partEffects: FaultEffects<"memory.fail" | "cooling.fail" | "kernel.hang"> = {
+export const partEffects: FaultEffects<"memory.fail" | "device.fail" | "cooling.fail" | "kernel.hang"> = {
   "memory.fail": {
     apply: (fault, { inForce, machine }) => {
       const machineFaults = inForce("memory.fail").filter((other) => other.machine === fault.machine)
@@ -10,6 +10,12 @@ export const partEffects: FaultEffects<"memory.fail" | "cooling.fail" | "kernel.
         if (machineFaults.length === 0) hardware?.setDimms("ok")
       } else if (fault.hits === "nothing") hardware?.setDimms("corrected")
       else hardware?.setDimms("uncorrected", fault.hits)
+    }
+  },
+  "device.fail": {
+    apply: ({ device, machine: name }, { inForce, machine }) => {
+      const hasFailed = inForce("device.fail").some((other) => other.machine === name && other.device === device)
+      machine(name)?.devices.setFailed(device, hasFailed)
     }
   },
   "cooling.fail": {

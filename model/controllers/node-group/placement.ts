@@ -1,6 +1,5 @@
 /** Which pods need a new machine, and where the cluster autoscaler can put them. */
 import { controllerOf } from "#model/controller.ts"
-import { hasClaims } from "#model/controllers/volume-protection.ts"
 import { priority_min } from "#model/limits/controllers/node-group.ts"
 import { platformLabels } from "#model/limits/kubelet.ts"
 import type { InstanceGroup } from "#model/objects/cloud.ts"
@@ -8,6 +7,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
+import { hasAnyClaims } from "#model/scheduler/devices/inventory.ts"
 import { add, nodeOf, priorityOf, type Sums } from "#model/scheduler/fit.ts"
 import { hasInterPodConstraints } from "#model/scheduler/inter-pod-constraints.ts"
 
@@ -23,7 +23,7 @@ export const isWaiting = (pod: Pod): boolean =>
 
 export const isPlain = (pod: Pod): boolean =>
   !hasInterPodConstraints(pod) &&
-  !hasClaims(pod) &&
+  !hasAnyClaims(pod) &&
   pod.spec.affinity === undefined &&
   pod.spec.nodeSelector === undefined
 

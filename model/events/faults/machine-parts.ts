@@ -6,6 +6,8 @@ export const partFaults = [
   /** A memory module reports errors. They are corrected, or one of them hits a process or the kernel. */
   Schema.Struct({ ...lasting, type: Schema.tag("memory.fail"), machine: Schema.String,
     hits: Schema.Literals(["nothing", "process", "kernel"]) }),
+  /** A device, such as a GPU, stops working and leaves its ResourceSlice. */
+  Schema.Struct({ ...lasting, type: Schema.tag("device.fail"), machine: Schema.String, device: Schema.String }),
   /** The CPUs are throttled. `trips`: they overheat until the power is cut. */
   Schema.Struct({ ...lasting, type: Schema.tag("cooling.fail"), machine: Schema.String, trips: Schema.Boolean }),
   /**

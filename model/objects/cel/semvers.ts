@@ -15,7 +15,7 @@ const normalized = (text: string): string => {
   return parts.join(".") + rest
 }
 
-const parse = (text: string, normalizes: boolean = false): Semver | undefined => {
+export const parseSemver = (text: string, normalizes: boolean = false): Semver | undefined => {
   const pattern = /^(\d+\.\d+\.\d+)(?:-([a-z\d.-]+))?(?:\+[a-z\d-]+(?:\.[a-z\d-]+)*)?$/i
   const [, core = "", preRelease] = pattern.exec(normalizes ? normalized(text) : text) ?? []
   const parts = [...core.split("."), ...(preRelease?.split(".") ?? [])]
@@ -36,8 +36,9 @@ const compareVersions = ({ value: a }: Semver, { value: b }: Semver): number => 
 }
 
 export const semvers: Functions = {
-  "semver(string, bool?): semver": (text, normalizes) => parse(text, normalizes) ?? fail("invalid semantic version"),
-  "isSemver(string, bool?): bool": (text, normalizes) => parse(text, normalizes) !== undefined,
+  "semver(string, bool?): semver": (text, normalizes) =>
+    parseSemver(text, normalizes) ?? fail("invalid semantic version"),
+  "isSemver(string, bool?): bool": (text, normalizes) => parseSemver(text, normalizes) !== undefined,
   ".major(semver): int": ({ value }: Semver) => value[0],
   ".minor(semver): int": ({ value }: Semver) => value[1],
   ".patch(semver): int": ({ value }: Semver) => value[2],

@@ -6,7 +6,6 @@ import {
   type Gap,
   modelled,
   noEffect,
-  notModelled,
   onlyInforms,
   type Table
 } from "#model/objects/fields/row.ts"
@@ -16,14 +15,6 @@ const secondRange: Gap = {
   says: "A Node has one podCIDR",
   unspecifiedFor: ["node-ipam", "route"],
   when: (ranges: ReadonlyArray<string>) => ranges.length > 1
-}
-
-const deviceAsResource: Gap = {
-  decides: "scheduling",
-  says: "The devices of a DeviceClass do not count as an extended resource",
-  isStricter: true,
-  unspecifiedFor: ["scheduler", "kubelet"],
-  affectsOthers: true
 }
 
 const apiServer = modelled("api-server")
@@ -59,10 +50,6 @@ export const clusterFields: Table = {
   ResourceQuotaSpec: each("hard scopeSelector scopes", modelled("api-server", "resource-quota")),
   LimitRangeSpec: { limits: apiServer },
   LimitRangeItem: each("default defaultRequest max maxLimitRequestRatio min type", apiServer),
-  DeviceClassSpec: {
-    ...each("config selectors", noEffect("The field applies only to a pod's resourceClaims, which have a row")),
-    extendedResourceName: notModelled(deviceAsResource)
-  },
   MutatingWebhookConfiguration: webhooks,
   ValidatingWebhookConfiguration: webhooks,
   MutatingAdmissionPolicySpec: each(
@@ -81,7 +68,6 @@ export const clusterFields: Table = {
   }
 }
 
-const throughClaims = "The kind affects only pods with resourceClaims, and that field has a row"
 const permissions = "Simulated containers send no API requests. A served cluster enforces RBAC"
 const flowControl = "The API server has no API Priority and Fairness, and is assumed not to be overloaded"
 
@@ -95,9 +81,6 @@ export const kindsWithoutRows: Readonly<Record<string, string>> = {
   FlowSchema: flowControl,
   PodTemplate: "No component reads PodTemplates",
   PriorityLevelConfiguration: flowControl,
-  ResourceClaim: throughClaims,
-  ResourceClaimTemplate: throughClaims,
-  ResourceSlice: throughClaims,
   Role: permissions,
   RoleBinding: permissions,
   VolumeAttributesClass: "The kind applies only with a claim's volumeAttributesClassName, which has a row"

@@ -74,12 +74,6 @@ const resize: Gap = {
     status?.conditions?.some(({ type }) => type === "PodResizePending" || type === "PodResizeInProgress")
 }
 
-const devices: Gap = {
-  decides: "scheduling",
-  says: "resourceClaims are ignored",
-  unspecifiedFor: ["scheduler", "kubelet", "node-group"]
-}
-
 const otherScheduler: Gap = {
   decides: "scheduling",
   says: "Only default-scheduler runs, so pods with another schedulerName stay Pending",
@@ -161,7 +155,10 @@ export const podFields: Table = {
     nodeName: except(modelled("scheduler", "kubelet"), hostPortWithoutScheduler),
     os: except(admission, otherSystem),
     readinessGates: except(modelled("kubelet"), readinessGates),
-    resourceClaims: notModelled(devices),
+    resourceClaims: assuming(
+      modelled("scheduler", "resource-claim"),
+      "The driver of each allocated device is installed"
+    ),
     resources: except(
       modelled("api-server", "scheduler", "kubelet", "resource-quota", "horizontal-pod-autoscaler"),
       sharedMemoryLimit

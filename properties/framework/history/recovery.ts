@@ -57,6 +57,7 @@ const effectOf = (fault: Fault, lasted_ms: number): Effect => {
     case "process.crash":
     case "process.restart":
     case "bmc.fail":
+    case "device.fail":
       return "none"
     case "process.pause":
       if (!survives) return "silence"

@@ -1,6 +1,7 @@
 /** The committed nodes and pods as the view of a scheduler that has observed them, and the commits that change it. */
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
+import { hasDeviceClaims } from "#model/objects/devices.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { nodeOf, priorityOf } from "#model/scheduler/fit.ts"
@@ -20,6 +21,7 @@ import type { Stored } from "#properties/framework/history/store.ts"
 import { ValueHistory } from "#properties/framework/history/value-history.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
 import { Constraints } from "#properties/framework/obstacles/constraints.ts"
+import { inventoryOf } from "#properties/framework/obstacles/devices.ts"
 import { namespaceChanges, nodeChanges, placedChanges } from "#properties/framework/obstacles/placement-changes.ts"
 import { capacityOf } from "#properties/framework/obstacles/storage-capacity.ts"
 import type { Change } from "#properties/framework/specification/component.ts"
@@ -153,13 +155,16 @@ export class CommittedCluster implements Part {
       attachmentsOn: () => 0,
       capacityOf: (storageClass) => capacityOf(store, storageClass)
     }
-    const dependsOnOtherNodes = (): boolean => hasInterPodConstraints(pod) || cluster.avoiding.length > 0
+    const devices = hasDeviceClaims(pod) ? inventoryOf(store) : undefined
+    const dependsOnOtherNodes = (): boolean =>
+      devices !== undefined || hasInterPodConstraints(pod) || cluster.avoiding.length > 0
     const changedNodes = changes === undefined || dependsOnOtherNodes() ? undefined : this.#freedBy(changes)
     const lowestPriority = this.#lowestPriority
     return {
       pod,
       cluster,
       storage,
+      ...(devices && { devices }),
       changedNodes,
       lowestPriority,
       unconfirmed: [],

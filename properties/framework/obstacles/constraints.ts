@@ -1,8 +1,8 @@
 /** Which constraints are present in a cluster, so that a binding is checked without a scan of all nodes or pods. */
-import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { hasAnyClaims } from "#model/scheduler/devices/inventory.ts"
 import { priorityOf } from "#model/scheduler/fit.ts"
 import { selectsNamespaces } from "#model/scheduler/namespaces.ts"
 import { hasAntiAffinity, isWaiting, nominationOf } from "#model/scheduler/view.ts"
@@ -27,7 +27,7 @@ class NodesWith {
 const isTainted = ({ spec }: Node): boolean => spec.taints?.some(({ effect }) => effect !== "PreferNoSchedule") === true
 
 /** True for a pod that waits for its victims. A pod with claims is also nominated while they are being bound. */
-export const isNominee = (pod: Pod): boolean => nominationOf(pod) !== "" && isWaiting(pod) && !hasClaims(pod)
+export const isNominee = (pod: Pod): boolean => nominationOf(pod) !== "" && isWaiting(pod) && !hasAnyClaims(pod)
 
 export class Constraints {
   readonly hears = ["object.seen", "object.created", "object.updated", "object.deleted"] as const

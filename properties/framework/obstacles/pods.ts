@@ -8,6 +8,7 @@ import type { History } from "#properties/framework/history.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
 import { ValueHistory } from "#properties/framework/history/value-history.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
+import { toPreparation } from "#properties/framework/obstacles/devices.ts"
 import { missingReference } from "#properties/framework/obstacles/references.ts"
 import { hasRefusedContainer } from "#properties/framework/obstacles/refusals.ts"
 import type { Obstacle } from "#properties/framework/obstacles/obstacle.ts"
@@ -79,6 +80,7 @@ export const claimUnusable = {
 export const toStart: ReadonlyArray<Obstacle<Pod>> = [
   // storage/liveness.ts has the guarantee for these.
   { name: "waits-for-storage", applies: hasClaims },
+  ...toPreparation,
   {
     name: "node-not-ready",
     reason: "The kubelet of a node that is not Ready may be down or cut off.",

@@ -4,6 +4,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { nodeFor } from "#model/scheduler/due.ts"
 import { hasDefaultScheduler } from "#model/scheduler/fit.ts"
 import { isGated } from "#model/scheduler/view.ts"
+import { lacksDeviceClaim, waitsForClaim } from "#properties/framework/obstacles/devices.ts"
 import type { Obstacle } from "#properties/framework/obstacles/obstacle.ts"
 import { CommittedCluster } from "#properties/framework/obstacles/committed-cluster.ts"
 
@@ -20,6 +21,7 @@ export const toScheduling: ReadonlyArray<Obstacle<Pod>> = [
     reason: "The pod has claims, and the guarantees of storage say when it must run.",
     applies: hasClaims
   },
+  { ...waitsForClaim, applies: (pod, { now }) => lacksDeviceClaim(now, pod) },
   {
     // The NamespaceLifecycle admission plugin refuses the creation of a Binding there.
     name: "namespace-terminating",

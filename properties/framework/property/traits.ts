@@ -28,7 +28,7 @@ export interface Traits {
   readonly releasedBy?: ReadonlyArray<PartName>
   /** In a cluster without nodes it is still checked if this process runs. */
   readonly checkedWith?: "api-server" | "controller-manager"
-  /** It is left out of a run that does not start this controller, although another component lists it. */
+  /** It is left out of a run that lacks this controller, or "devices", although another component lists it. */
   readonly leftOutWith?: string
   /** It relies on these components beside its own, so it is checked on an external process that replaces one. */
   readonly alsoAbout?: ReadonlyArray<string>

@@ -49,6 +49,8 @@ export interface Commit {
 type Described<View, Write extends AnyWrite> = Omit<Component<View, Write>, "backoff_ms" | "observer" | "process">
 
 export interface CachedController<View, Write extends AnyWrite> extends Described<View, Write> {
+  /** By default the controller manager. */
+  readonly process?: "scheduler"
   readonly viewOf: (caches: Stored, subject: never, origin: Origin<Write>) => View
   /** For a write: the views that the same caches can give, if the facts leave something open. */
   readonly viewsOf?: (caches: Stored, subject: never, origin: Origin<Write>) => ReadonlyArray<View>
@@ -106,14 +108,14 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
   }
 
   readonly decisionAt = (line: Line): Decision<View, Write> | undefined => {
-    const { madeFor, part, queues, writeOf } = this.#controller
+    const { madeFor, part, process = "controller-manager", queues, writeOf } = this.#controller
     const { requests, views } = this.#history
     const { event } = line
     if (!isChange(event) || event.type === "object.seen" || !this.#reads(event.resource)) return undefined
     const sync = requests.at(line)?.sync
     if (sync === undefined ? requests.wouldNameSync(line) : !queues.includes(sync.queue)) return undefined
     const isByExternal = writerOf(line)?.startsWith(externalWriter) === true
-    if (!sync && (!views.isBy(line, "controller-manager") || views.isExternal(part) !== isByExternal)) return undefined
+    if (!sync && (!views.isBy(line, process) || views.isExternal(part) !== isByExternal)) return undefined
     const commit = commitAt(line)!
     const write = writeOf(commit, this.#history)
     if (write === undefined) return undefined
@@ -271,6 +273,6 @@ export const cachedComponent = <View, Write extends AnyWrite>(
   backoff_ms: (failures) => backoff_ms(controller.queues[0], failures),
   ...controller,
   ...(controller.subjectsOfOthers && { outputs: ["object."] }),
-  process: "controller-manager",
+  process: controller.process ?? "controller-manager",
   observer: (history) => new CachedObserver(history, controller)
 })

@@ -90,11 +90,14 @@ export const guaranteeAfterFaults = (
   declared: Omit<LeadsToDeclaration<"pods">, "each" | "related"> & { readonly step: Step }
 ): LeadsTo => {
   const all = obstacles[declared.step]
-  const reads = Object.assign({}, ...all.map((obstacle) => obstacle.reads)) as Record<string, "namespace" | "node">
+  const reads = Object.assign({}, ...all.map((obstacle) => obstacle.reads)) as Record<
+    string,
+    "cluster" | "namespace" | "node"
+  >
   const related = Object.entries(reads).map(([resource, scope]) => [
     resource,
     ({ metadata: { name, namespace = name } }: Objects[Resource], { now }: { readonly now: Stored }) =>
-      now.pods.by(scope, scope === "node" ? name : namespace)
+      scope === "cluster" ? now.pods.all() : now.pods.by(scope, scope === "node" ? name : namespace)
   ])
   return leadsTo({
     ...declared,

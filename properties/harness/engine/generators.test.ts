@@ -12,7 +12,7 @@ import { controlPlane, decodeRunInput, RunInput } from "#properties/harness/engi
 import { operationKinds } from "#properties/harness/engine/generators/operations/table.ts"
 
 const mixed = Array.from({ length: 100 }, (_, i) => generateRun(7, i))
-const large = Array.from({ length: 150 }, (_, i) => generateRun(7, i, { weights: largeOnly }))
+const large = Array.from({ length: 200 }, (_, i) => generateRun(7, i, { weights: largeOnly }))
 const runs = [...mixed, ...large]
 
 describe("arbitraries", () => {
@@ -27,7 +27,7 @@ describe("arbitraries", () => {
   })
 
   it("generates every kind of operation and fault, in order of time, with distinct ids", () => {
-    // Some operations belong to one focus area, which 150 runs may hardly visit.
+    // Some operations belong to one focus area, which 200 runs may hardly visit.
     const focused = focusAreaNames.flatMap((area) =>
       Array.from({ length: 8 }, (_, i) => generateRun(7, i, { weights: new Map([...onlyAbout(area), ...largeOnly]) })))
     const operations = new Set([...runs, ...focused].flatMap((run) => run.operations.map(({ type }) => type)))
@@ -128,6 +128,6 @@ describe("survivable faults", () => {
 })
 
 it("gives storage to a run about volumes whose swarm options lack it", () => {
-  const { swarm, topology } = generateRun(402, 145, { weights: onlyAbout("volumes") })
+  const { swarm, topology } = generateRun(402, 23, { weights: onlyAbout("volumes") })
   expect([swarm.includes("run:storage"), topology.hasStorage]).toEqual([false, true])
 })

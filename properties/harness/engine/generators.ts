@@ -9,7 +9,9 @@ import * as fc from "fast-check"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { Chance } from "#impl/sim/draws.ts"
+import { deviceResources } from "#model/objects/devices.ts"
 import { withGeneratedStore } from "#properties/harness/engine/generators/abstract-store.ts"
+import { gpus } from "#properties/harness/engine/generators/sessions/devices.ts"
 import { driverResources } from "#properties/harness/engine/generators/sessions/provisioning.ts"
 import { programRules } from "#properties/harness/engine/generators/unknown-images.ts"
 import { withEtcdSnapshots } from "#properties/harness/engine/generators/etcd-snapshots.ts"
@@ -41,13 +43,15 @@ const worker = (i: number, areas: number, on: Swarm): fc.Arbitrary<Worker> =>
     zone: fc.constantFrom(...zones.slice(0, areas)),
     cpu: fc.constantFrom(...on.has("run:scarcity") ? ["2", "2", "4"] : ["2", "4", "8"]),
     memory: fc.constantFrom("4Gi", "8Gi", "16Gi"),
-      pods: fc.constantFrom("10", "20", "110")
-  }).map(({ zone, ...capacity }) => ({ name: `worker-${i + 1}`, zone, capacity }))
+      pods: fc.constantFrom("10", "20", "110"),
+    devices: on.has(about("devices")) ? fc.integer({ min: i === 0 ? 1 : 0, max: 3 }).map(gpus) : absent
+  }).map(({ devices, zone, ...capacity }) => ({ name: `worker-${i + 1}`, zone, capacity, ...devices && { devices } }))
 
 const absent = fc.constant(undefined)
 
 const resourcesOf = (on: Swarm): ReadonlyArray<string> | undefined => {
   const resources = [...on.has("run:openKinds") ? openResources : [], ...setResources(on),
+    ...on.has(about("devices")) ? deviceResources : [],
     ...on.has("run:storage") && on.has("operation:api.session") ? driverResources : [],
     ...on.has("operation:cronJob.create") ? ["cronjobs"] : [],
     ...on.has("operation:autoscaler.create") ? ["horizontalpodautoscalers"] : []]

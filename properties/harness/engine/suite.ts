@@ -15,6 +15,7 @@ import { autoscalerSuite } from "#properties/harness/engine/suite/components/aut
 import { disruptionSuite } from "#properties/harness/engine/suite/components/disruption.ts"
 import { endpointsSuite } from "#properties/harness/engine/suite/components/endpoints.ts"
 import { podCollectorSuite } from "#properties/harness/engine/suite/components/pod-gc.ts"
+import { resourceClaimSuite } from "#properties/harness/engine/suite/components/resource-claim.ts"
 import { quotaSuite } from "#properties/harness/engine/suite/components/resource-quota.ts"
 import { mirroringSuite } from "#properties/harness/engine/suite/components/mirroring.ts"
 import { nodeLifecycleSuite } from "#properties/harness/engine/suite/components/node-lifecycle.ts"
@@ -61,7 +62,8 @@ export const suites: ReadonlyArray<Suite> = [
   attachDetachSuite,
   protectionSuite,
   ephemeralVolumeSuite,
-  endpointsSuite
+  endpointsSuite,
+  resourceClaimSuite
 ]
 
 /** ASSUMED: the pods of `given` are ready, and the component has reacted to that. */

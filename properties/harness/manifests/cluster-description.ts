@@ -6,6 +6,7 @@ import { groupBy } from "#properties/framework/group-by.ts"
 import { capacityFor, type Demand, demandsOf, fieldOf, labelSetsFor, podSpecOf, zonesFor } from
   "#properties/harness/engine/objects/demand.ts"
 import { assumedNodeWarnings, isDevice } from "#properties/harness/manifests/cluster-description/assumed-nodes.ts"
+import { deviceClassesFor, machineDevices } from "#properties/harness/manifests/cluster-description/devices.ts"
 import { exclusiveWorkloads } from "#properties/harness/manifests/cluster-description/node-count.ts"
 import { ClusterDescription, NodeGroup } from "#properties/harness/manifests/cluster-description/schema.ts"
 import { storageClassesFor, topologyDemandsOf, volumeHostsOf } from
@@ -114,7 +115,9 @@ const placeNodes = (
     const defaults = without(enough, (name) => (areListed && isDevice(name)) || (isSized && name === "pods"))
     const given = { ...defaults, cpu, memory, ...pods !== undefined && { pods }, ...resources }
     const capacity = Object.fromEntries(Object.entries(given).map(([name, value]) => [name, String(value)]))
-    return { ...node, template: { zone: node.zone, capacity, ...labels && { labels }, ...taints && { taints } } }
+    const devices = group.devices && { devices: machineDevices(group.devices) }
+    const template = { zone: node.zone, capacity, ...labels && { labels }, ...taints && { taints }, ...devices }
+    return { ...node, template }
   })
 }
 
@@ -154,12 +157,14 @@ export const clusterFor = (objects: ReadonlyArray<ManifestObject>, description: 
     : [`${count} of ${nodes.length} nodes have the labels that the manifests select: ` +
       Object.entries(labels).map((pair) => pair.join("=")).join(", ")])
   const storage = storageClassesFor(objects, description.provides)
+  const classes = deviceClassesFor(objects, description)
   const workers = nodes.map(({ name, template }) => ({ name, ...template }))
     .sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true }))
   return {
     topology: {
       etcds: controlPlane, apiServers: Math.min(3, controlPlane), schedulers: Math.min(3, controlPlane),
-      controllerManagers: Math.min(3, controlPlane), hasStorage: true, resources: resourcesFor(objects),
+      controllerManagers: Math.min(3, controlPlane), hasStorage: true,
+      resources: resourcesFor([...objects, ...classes]),
       hasStorageClasses: false, programs: description.programs ?? [],
       // A kubelet has no soft eviction threshold by default.
       nodeLimits: { volumesPerNode_max: description.volumesPerNode ?? defaultVolumesPerNode, evictionSoft_bytes: 0 },
@@ -168,7 +173,7 @@ export const clusterFor = (objects: ReadonlyArray<ManifestObject>, description: 
       cloud: { groups: cloudGroups, quota: 2 * cloudGroups.reduce((sum, { size_max }) => sum + size_max, 0) }
     },
     grownFor: given === undefined ? grownFor : [],
-    objects: storage.objects,
+    objects: [...storage.objects, ...classes],
     warnings: [...assumedNodeWarnings(demands, workers, description), ...storage.warnings],
     notes: [...labelNotes, ...storage.notes]
   }

@@ -11,11 +11,14 @@ import { writesOf } from "#impl/controllers/job/writes.ts"
 import { victims } from "#impl/controllers/replica-set/ranking.ts"
 import { Reflector } from "#impl/informer/reflector.ts"
 import { BackOff } from "#impl/keyed-backoff.ts"
+import { Devices } from "#impl/scheduler/devices.ts"
+import { DeviceAttempt } from "#impl/scheduler/devices/attempt.ts"
 import { snapshotOf } from "#impl/scheduler/framework.ts"
 import { podInfo } from "#impl/scheduler/node-info.ts"
 import { PodFilters } from "#impl/scheduler/placement.ts"
 import { best, defaultPlugins } from "#impl/scheduler/plugins.ts"
 import { defaultQueueParts, SchedulingQueue } from "#impl/scheduler/queue.ts"
+import { StorageCapacities } from "#impl/scheduler/storage-capacity.ts"
 import { Volumes } from "#impl/scheduler/volumes.ts"
 import { failureDelay_ms } from "#impl/work-queue.ts"
 import { keyOf } from "#model/kinds.ts"
@@ -30,10 +33,17 @@ const files = JSON.parse(text)
 
 const snapshotFor = (input) => {
   const lists = { persistentvolumeclaims: input.persistentVolumeClaims, persistentvolumes: input.persistentVolumes,
-    storageclasses: input.storageClasses, csinodes: input.csiNodes }
-  const of = (resource) =>
-    ({ get: (key) => lists[resource].find((one) => keyOf(one) === key), values: () => lists[resource] })
-  return { ...snapshotOf(input.nodes, input.pods), ...input.csiNodes && { volumes: new Volumes({ of }) } }
+    storageclasses: input.storageClasses, csinodes: input.csiNodes, resourceclaims: input.claims,
+    deviceclasses: input.classes, resourceslices: input.slices }
+  const of = (resource) => ({
+    get: (key) => lists[resource].find((one) => keyOf(one) === key), values: () => lists[resource], addHandlers() {}
+  })
+  const capacities = new StorageCapacities({ of }, [])
+  return {
+    ...snapshotOf(input.nodes, input.pods),
+    ...input.csiNodes && { volumes: new Volumes({ of }, undefined, undefined, undefined, capacities) },
+    ...input.slices && { deviceAttempt: new DeviceAttempt(new Devices({ of }), input.pod) }
+  }
 }
 const filterWith = (plugin) => (input) => {
   const [pod, snapshot] = [podInfo(input.pod), snapshotFor(input)]
@@ -144,7 +154,7 @@ describe("the rule vectors", () => {
   })
   it("contain only objects that the API server accepts", () => {
     const groups = { v1: "core.v1", "apps/v1": "apps.v1", "storage.k8s.io/v1": "storage.v1", "batch/v1": "batch.v1",
-      "autoscaling/v2": "autoscaling.v2" }
+      "autoscaling/v2": "autoscaling.v2", "resource.k8s.io/v1": "resource.v1" }
     const objects = new Map(Object.values(files).flatMap(({ cases }) => cases)
       .flatMap(({ input }) => Object.values(input).flat()).filter((one) => one.kind !== undefined)
       .map((one) => [JSON.stringify(one), one]))
@@ -194,6 +204,7 @@ describe("a wrong implementation", () => {
     "scheduler-filter-node-ports": ["protocol", "hostIP", "restartPolicy"],
     "scheduler-filter-node-resources-fit": ["initContainers", "restartPolicy", "overhead", "example.com/gpu"],
     "scheduler-filter-volume-binding": ["nodeAffinity", "volumeBindingMode", "volume.kubernetes.io/selected-node"],
+    "scheduler-filter-dynamic-resources": ["selectors", "constraints", "allocation"],
     "scheduler-filter-volume-zone": ["topology.kubernetes.io/region"],
     "scheduler-filter-pod-topology-spread":
       ["minDomains", "matchLabelKeys", "nodeAffinityPolicy", "nodeTaintsPolicy", "deletionTimestamp", "namespace"],

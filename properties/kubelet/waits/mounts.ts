@@ -4,6 +4,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { attachWait_ms } from "#model/limits/storage.ts"
+import { hasDeviceClaims } from "#model/objects/devices.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { referencesOf } from "#model/objects/pod/references.ts"
 import type { History } from "#properties/framework/history.ts"
@@ -35,13 +36,13 @@ export class Mounts {
   }
 
   /**
-   * Only the mount of a PVC is an event. For other volumes, and for those that a restarted kubelet verifies again, the
-   * next container that the runtime creates shows that the wait has ended.
+   * Only the mount of a PVC is an event. For other volumes, for devices, and for the volumes that a restarted kubelet
+   * verifies again, the next container that the runtime creates shows that the wait has ended.
    */
   waitsOf({ metadata: { uid }, spec }: Pod): ReadonlyArray<Wait> {
     const history = this.#history
     const volumes = (spec.volumes ?? []).filter(({ projected }) => projected === undefined)
-    const hasReferences = referencesOf(spec).length > 0
+    const hasReferences = referencesOf(spec).length > 0 || hasDeviceClaims({ spec })
     if (volumes.length === 0 && !hasReferences) return []
 
     const from_ms = Math.max(kubeletStart_ms(history, spec.nodeName!), history.now.pods.first(uid)?.at_ms ?? 0)

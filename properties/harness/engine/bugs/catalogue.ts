@@ -8,6 +8,7 @@ import { bugs as client } from "#properties/harness/engine/bugs/client.ts"
 import { bugs as cloud } from "#properties/harness/engine/bugs/cloud.ts"
 import { bugs as controllers } from "#properties/harness/engine/bugs/controllers.ts"
 import { bugs as deployments } from "#properties/harness/engine/bugs/deployments.ts"
+import { bugs as devices } from "#properties/harness/engine/bugs/devices.ts"
 import { bugs as disruption } from "#properties/harness/engine/bugs/disruption.ts"
 import { bugs as endpointSlice } from "#properties/harness/engine/bugs/endpoint-slice.ts"
 import { bugs as etcd } from "#properties/harness/engine/bugs/etcd.ts"
@@ -50,7 +51,8 @@ export const bugs: ReadonlyArray<Bug> = [
   ...operators,
   ...about("scheduler", scheduler),
   ...sets,
-  ...storage
+  ...storage,
+  ...about("devices", devices)
 ]
 
 /** The override points of a planted bug; undefined for an unknown id. */

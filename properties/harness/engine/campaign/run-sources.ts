@@ -29,7 +29,8 @@ const sourcesOf = (profile: Profile, hasRigs: boolean): ReadonlyArray<RunSource>
     weight: share * profile.weight,
     generate: (random, tried) => lifeCycleRun(random, profile, tried, rig)
   })
-  const rig = rigs.find((name) => name === profile.component)
+  // A rig plays no sessions.
+  const rig = profile.first.includes("api.session") ? undefined : rigs.find((name) => name === profile.component)
   return hasRigs && rig !== undefined ? [source(rigShare, rig), source(1 - rigShare)] : [source(1)]
 }
 

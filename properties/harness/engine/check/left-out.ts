@@ -2,6 +2,7 @@
 import { allReplaced, componentsIn } from "#model/events/replaceable.ts"
 import type { Rig } from "#model/events/run.ts"
 import type { EventOf } from "#model/events.ts"
+import { hasDevices } from "#model/kinds/catalogue.ts"
 import { byComponent, properties } from "#properties/all.ts"
 import { controllers } from "#properties/controllers.ts"
 import type { Property } from "#properties/framework/property.ts"
@@ -19,6 +20,8 @@ const absentComponents = (run: Started): ReadonlyArray<string> => {
     schedulers === 0 && !componentsIn(replaced).includes("scheduler") ? Object.keys(byComponent) : controllerNames
   return [...disabled, ...optional.filter((name) => !started.includes(name))]
 }
+
+const ofDevices = ["devices", "resourceclaim-controller"]
 
 const idsOf = (...components: ReadonlyArray<string>): ReadonlyArray<string> =>
   components.flatMap((name) => byComponent[name]!.map(({ id }) => id))
@@ -67,11 +70,11 @@ export const leftOutBy = (started: Started): ReadonlySet<string> => {
   if (ofRig !== undefined) {
     return new Set([...properties.filter(({ id }) => !ofRig.has(id)), ...replaced].map(({ id }) => id))
   }
-  const absent = absentComponents(started)
+  const absent = [...absentComponents(started), ...(hasDevices(started.resources) ? [] : ofDevices)]
   const isStillChecked = ({ checkedWith }: Property): boolean =>
     checkedWith === "api-server" || (checkedWith === "controller-manager" && started.controllerManagers > 0)
   const leftOut = [
-    ...absent.flatMap((name) => byComponent[name]!).filter((property) => !isStillChecked(property)),
+    ...absent.flatMap((name) => byComponent[name] ?? []).filter((property) => !isStillChecked(property)),
     ...properties.filter(({ leftOutWith }) => leftOutWith !== undefined && absent.includes(leftOutWith)),
     ...replaced
   ]

@@ -4,6 +4,7 @@ import type { ApiObject } from "#model/kinds.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { claimNameOf } from "#model/objects/volume-constants.ts"
+import { canMeetClaims } from "#model/scheduler/devices/satisfiable.ts"
 import { Feasibility } from "#model/scheduler/feasibility.ts"
 import { allocatableOf, isSelectedBy } from "#model/scheduler/fit.ts"
 import { rejectionByPlugins } from "#model/scheduler/plugins.ts"
@@ -29,9 +30,11 @@ export const rejectedNodes = (pod: Pod, past: Past): Details => {
   const { cluster } = view
   if (cluster.nodes.length === 0) return [{ says: "The trace has no Node at this moment." }]
   const filter = rejectionByPlugins(pod, cluster)
+  const lacksDevices = (node: Node): boolean => view.devices !== undefined && !canMeetClaims(view.devices, pod, node)
   const rejectionOf = (node: Node): string => {
     const rejection = filter({ node, allocatable: allocatableOf(node) }, cluster.usedOn(node.metadata.name))
-    return rejection === undefined ? "" : `${rejection.plugin}: ${rejection.reasons.join(", ")}`
+    if (rejection !== undefined) return `${rejection.plugin}: ${rejection.reasons.join(", ")}`
+    return lacksDevices(node) ? "DynamicResources: its ResourceClaims cannot be met there" : ""
   }
   const feasibility = new Feasibility(view)
   const rivalsOn = (node: Node): ReadonlyArray<Pod> =>
@@ -39,7 +42,10 @@ export const rejectedNodes = (pod: Pod, past: Past): Details => {
 
   return [...groupBy(cluster.nodes, rejectionOf)].flatMap(([rejection, nodes]) => {
     if (rejection === "") return []
-    const [rival] = nodes.slice(0, named_max).flatMap(rivalsOn)
+    const [rival] = nodes
+      .slice(0, named_max)
+      .filter((node) => !lacksDevices(node))
+      .flatMap(rivalsOn)
     const remedy =
       rival === undefined ? "" : ` It would fit on ${rival.spec.nodeName} without pod ${rival.metadata.name}.`
     const waitsFor = [...nodes.filter((node) => lackOf(node, past) !== undefined), ...(rival ? [rival] : [])]

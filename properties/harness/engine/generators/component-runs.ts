@@ -26,9 +26,9 @@ const controlPlaneShare = 0.3
 const processShare = 0.4
 
 const areasByComponent: Readonly<Partial<Record<Replaceable, ReadonlyArray<FocusArea>>>> = {
-  scheduler: ["preemption", "nodes", "volumes", "preemption", "evictions", "statefulsets", "daemonsets"],
+  scheduler: ["preemption", "nodes", "volumes", "preemption", "evictions", "statefulsets", "daemonsets", "devices"],
   "controller-manager": ["deployments", "jobs", "services", "statefulsets", "daemonsets", "owners", "budgets",
-    "outages", "quotas", "namespaces", "volumes", "evictions", "cronjobs", "nodes", "autoscalers"],
+    "outages", "quotas", "namespaces", "volumes", "evictions", "cronjobs", "nodes", "autoscalers", "devices"],
   kubelet: ["termination", "probes", "programs", "static-pods", "evictions", "volumes", "termination", "preemption"],
   "kube-proxy": ["services", "services", "balancers"],
   "cloud-controller-manager": ["balancers", "nodes", "balancers", "outages"],

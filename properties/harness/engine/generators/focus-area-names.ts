@@ -21,7 +21,8 @@ export const focusAreaNames = [
   "statefulsets",
   "daemonsets",
   "cronjobs",
-  "autoscalers"
+  "autoscalers",
+  "devices"
 ] as const
 export type FocusArea = (typeof focusAreaNames)[number]
 

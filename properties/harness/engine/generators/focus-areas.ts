@@ -81,6 +81,11 @@ const areas = {
     operations: /^(claim|writer|volumes)\./, features: /^run:storage$/,
     resources: ["persistentvolumeclaims", "persistentvolumes", "volumeattachments", "pods", "pods"], longRuns: 0.5
   },
+  /** Pods compete for a few devices, which fail and return. */
+  devices: {
+    operations: /^device\./, features: /^(operation:api\.session|fault:device\.fail)$/,
+    resources: ["resourceclaims", "resourceclaims", "resourceslices", "deviceclasses", "resourceclaimtemplates", "pods"]
+  },
   nodes: {
     operations: /^node\.(create|delete|recreate|taint|label|drain)$/,
     features: /^(scenario:lostNode|spec:selectors)$/,

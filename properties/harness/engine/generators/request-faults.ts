@@ -57,6 +57,11 @@ const caused: ReadonlyArray<readonly [RegExp, ReadonlyArray<Aim>]> = [
   [/^namespace\.delete/, manager("deletecollection *, list *, * namespaces/status, update namespaces/finalize")],
   [/^(claim|writer)\.(create|move)/, aims({ "csi-driver": "* *", kubelet: "get *",
     "controller-manager": "* persistentvolumes, * persistentvolumeclaims, * volumeattachments, patch nodes/status" })],
+  [/^device\./, aims({
+    scheduler: "update resourceclaims, * resourceclaims/status, create pods/binding",
+    "controller-manager": "* resourceclaims, * resourceclaims/status, patch pods/status, get pods",
+    kubelet: "get resourceclaims, * resourceslices"
+  })],
   [/^manifest\./, aims({ kubelet: "create pods, * pods, patch pods/status" })],
   [/^node\.(delete|recreate)/, aims({ kubelet: "* nodes, * leases", "controller-manager": "* nodes, * *" })],
   [/^node\.(taint|cordon)/, manager("* *, patch nodes")]

@@ -30,7 +30,8 @@ export const Worker = Schema.Struct({
   zone: Schema.String,
   capacity: Strings,
   labels: Schema.optionalKey(Strings),
-  taints: Schema.optionalKey(Schema.Array(Taint))
+  taints: Schema.optionalKey(Schema.Array(Taint)),
+  devices: groupOptions.devices
 })
 export type Worker = typeof Worker.Type
 

@@ -1,12 +1,20 @@
 /** A written input for tests and vectors: one generated session in a small cluster with two zones and storage. */
+import { deviceResources } from "#model/objects/devices.ts"
 import { nth } from "#properties/harness/engine/generators.ts"
 import type { Scene } from "#properties/harness/engine/generators/operations/operation-kind.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { sessions } from "#properties/harness/engine/generators/sessions.ts"
+import { gpus } from "#properties/harness/engine/generators/sessions/devices.ts"
 import { legacyResources } from "#properties/harness/engine/generators/sessions/legacy.ts"
 
 export const sessionRun = (topic: string, seed: number): RunInput => {
-  const first = { name: "worker-1", zone: "zone-a", capacity: { cpu: "4", memory: "8Gi", pods: "110" } }
+  const hasDevices = topic.startsWith("device.")
+  const first = {
+    name: "worker-1",
+    ...(hasDevices && { devices: gpus(3) }),
+    zone: "zone-a",
+    capacity: { cpu: "4", memory: "8Gi", pods: "110" }
+  }
   const workers = [first, { ...first, name: "worker-2", zone: "zone-b" }]
   const topology = {
     etcds: 1,
@@ -17,7 +25,14 @@ export const sessionRun = (topic: string, seed: number): RunInput => {
     store: "abstract",
     leaderElect: false,
     hasStorage: true,
-    resources: [...legacyResources, "runtimeclasses", "statefulsets", "daemonsets", "controllerrevisions"]
+    resources: [
+      ...legacyResources,
+      "runtimeclasses",
+      "statefulsets",
+      "daemonsets",
+      "controllerrevisions",
+      ...(hasDevices ? deviceResources : [])
+    ]
   } as const
   const steps = nth(sessions[topic]!({ topology } as unknown as Scene), seed, 0)
   const phases = { safety_ms: 80_000, core_ms: 0, healed_ms: 1_500_000 }

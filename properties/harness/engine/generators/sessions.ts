@@ -9,6 +9,7 @@ import { admissionSessions } from "#properties/harness/engine/generators/session
 import { apiSessions } from "#properties/harness/engine/generators/sessions/api.ts"
 import { batchSessions } from "#properties/harness/engine/generators/sessions/batch.ts"
 import { customSessions } from "#properties/harness/engine/generators/sessions/custom-resources.ts"
+import { deviceSessions } from "#properties/harness/engine/generators/sessions/devices.ts"
 import { foreignWriteSessions } from "#properties/harness/engine/generators/sessions/foreign-writes.ts"
 import { ownershipSessions } from "#properties/harness/engine/generators/sessions/ownership.ts"
 import { podLevelSessions } from "#properties/harness/engine/generators/sessions/pod-level-resources.ts"
@@ -28,6 +29,7 @@ export const sessions: Sessions = {
   ...apiSessions, ...admissionSessions, ...podSessions, ...schedulingSessions, ...workloadSessions, ...batchSessions,
   ...serviceSessions, ...storageSessions, ...customSessions, ...setSessions, ...foreignWriteSessions,
   ...legacySessions, ...provisioningSessions, ...applySessions, ...rareFieldSessions, ...ownershipSessions,
+  ...deviceSessions,
   ...podLevelSessions, ...topologySessions
 }
 
@@ -37,7 +39,7 @@ export const optionOf: Readonly<Record<string, string>> = {
   namespace: "operation:namespace.fill", dependent: "operation:dependent.create", budget: "operation:budget.create",
   quota: "operation:quota.create", job: "operation:job.create", cronJob: "operation:cronJob.create",
   deployment: "operation:deployment.create", autoscaler: "operation:autoscaler.create",
-  statefulSet: "operation:statefulSet.create", daemonSet: "operation:daemonSet.create"
+  statefulSet: "operation:statefulSet.create", daemonSet: "operation:daemonSet.create", device: "about:devices"
 }
 
 /** The sessions that fit a run: those of its focus area if that has any, and otherwise all that it can serve. */

@@ -17,6 +17,7 @@ const needs: ReadonlyArray<readonly [RegExp, ReadonlyArray<OptionalComponent>]> 
   [/^(deployment|autoscaler|load)\./, ["deployment-controller", collector]],
   [/^(service|slice|traffic)\./, ["endpointslice-controller", "kube-proxy", collector]],
   [/^namespace\./, ["namespace-controller", collector]],
+  [/^device\./, ["deployment-controller", "job-controller", collector]],
   [/^budget\./, ["disruption-controller"]],
   [/^(quota|range)\./, ["resourcequota-controller"]]
 ]

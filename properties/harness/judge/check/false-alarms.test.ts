@@ -253,7 +253,7 @@ describe("a pod that stays pending", () => {
   const id = "scheduler.feasible-pod-scheduled"
   const pending = (name, spec = {}) =>
     ({ metadata: { name }, spec: { ...template.spec, ...spec }, status: { phase: "Pending" } })
-  const device = pending("device", { resourceClaims: [{ name: "gpu", resourceClaimName: "absent" }] })
+  const device = pending("device", { volumes: [{ name: "disk", gcePersistentDisk: { pdName: "disk" } }] })
   const judge = async (pods, options) => {
     const changes = pods.map((object) => [1, "ADDED", "pods", object])
     const result = await judged({ nodes: [node], pods: [], namespaces: [] }, changes, 1_200, options)
@@ -264,12 +264,17 @@ describe("a pod that stays pending", () => {
     const { undecided, verdict, verdicts } = await judge([device])
     expect(verdicts.filter((claim) => claim.verdict === "broken")).toEqual([])
     expect(verdict).toBe("not judged")
-    expect(undecided).toEqual([expect.stringContaining("Pod shop/device: spec.resourceClaims")])
+    expect(undecided).toEqual([expect.stringContaining("Pod shop/device: spec.volumes[0].gcePersistentDisk")])
     const allow = join(folder, "allow.yaml")
     writeFileSync(allow, "- { property: field.not-modelled, object: pods shop/dev*, reason: checked elsewhere }")
     expect(await judge([device], { allow })).toMatchObject({ undecided: [], unusedAllowances: [] })
   })
-  it("is reported if only another pod has a claim", async () => {
+  it("is not reported if its ResourceClaim is not in the recording", async () => {
+    const resourceClaims = [{ name: "gpu", resourceClaimName: "absent" }]
+    const { verdicts } = await judge([pending("trainer", { resourceClaims })])
+    expect(verdicts.filter((claim) => claim.verdict === "broken")).toEqual([])
+  })
+  it("is reported if only another pod has such a field", async () => {
     expect((await judge([device, pending("plain")])).verdict).toBe("broken")
   })
   it("is inconclusive if another pod's resize may fill the node", async () => {

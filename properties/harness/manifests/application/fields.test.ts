@@ -16,6 +16,13 @@ const web = (spec = {}, metadata = {}) => ({
 const object = (kind, spec, more = {}) => ({ apiVersion: "v1", kind, metadata: { name: "web" }, spec, ...more })
 const service = (spec = {}) => object("Service", { selector: labels, ports: [{ port: 80 }], ...spec })
 const devices = { resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "one-card" }] }
+const card = (request = { exactly: { deviceClassName: "gpu.example.com" } }) => ({
+  apiVersion: "resource.k8s.io/v1",
+  kind: "ResourceClaimTemplate",
+  metadata: { name: "one-card" },
+  spec: { spec: { devices: { requests: [{ name: "gpu", ...request }] } } }
+})
+const withCards = (count) => ({ nodes: [{ count: 1, devices: [{ driver: "gpu.example.com", count }] }] })
 const namespaceSelector = { matchLabels: { "kubernetes.io/metadata.name": "default" } }
 const term = { topologyKey: "kubernetes.io/os", labelSelector: { matchLabels: labels }, namespaceSelector }
 const affinity = { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } }
@@ -51,18 +58,36 @@ const expectInconclusive = (report, field) => {
 }
 
 describe("check -f", () => {
-  it("is inconclusive about a pod whose ResourceClaimTemplate is absent, and names the field's line", async () => {
-    const report = await check([web(devices)])
+  it("is inconclusive about a pod that claims a device of the default nodes, and names the field's line", async () => {
+    const report = await check([web(devices), card()])
     expectInconclusive(report, "Deployment default/web: spec.template.spec.resourceClaims")
     expect(report.undecided).toHaveLength(1)
     const { file, line } = report.undecided[0].source
     expect(readFileSync(file, "utf8").split("\n")[line - 1]).toContain("resourceClaims:")
-    expect(report.claims.find(({ id }) => id === "app.pod-scheduled").status).toBe("inconclusive")
+    expect(report.claims.find(({ id }) => id === "app.pod-scheduled").status).toBe("not exercised")
+  })
+
+  it("finds a missing ResourceClaimTemplate", async () => {
+    const report = await check([web(devices)])
+    expect(report.exitCode).toBe(2)
+    expect(JSON.stringify(report.findings)).toContain("ResourceClaimTemplate one-card, which does not exist")
+  })
+
+  it("finds a rollout that needs one device more than there is", async () => {
+    const steps = [{ restart: "deployment/web" }, "settle"]
+    const restarted = (count) => run([web(devices), card()], { cluster: withCards(count), steps })
+    expect(JSON.stringify((await restarted(1)).findings)).toContain("cannot allocate all claims")
+    expect((await restarted(2)).verdict).toBe("held")
+  })
+
+  it("is inconclusive about a request with alternatives", async () => {
+    const request = { firstAvailable: [{ name: "any", deviceClassName: "gpu.example.com" }] }
+    expectInconclusive(await run([web(devices), card(request)], { cluster: withCards(1) }), "firstAvailable")
   })
 
   it("holds with a waiver, which is stale without the field", async () => {
-    const annotations = { "plimsoll/waive.field.not-modelled": "The platform has the template." }
-    expect((await check([web(devices, { annotations })], "--strict")).verdict).toBe("held")
+    const annotations = { "plimsoll/waive.field.not-modelled": "The platform has the devices." }
+    expect((await check([web(devices, { annotations }), card()], "--strict")).verdict).toBe("held")
     expect((await check([web({}, { annotations })])).warnings.map(({ id }) => id)).toEqual(["waiver.stale"])
   })
 
@@ -118,8 +143,17 @@ describe("run", () => {
   })
 
   it("finds a field that a step adds, unless the scenario accepts it", async () => {
-    const steps = [{ patch: { target: "deployment/web", patch: { spec: { template: { spec: devices } } } } }]
-    expectInconclusive(await run([web()], { steps }), "resourceClaims")
+    const steps = [
+      {
+        patch: {
+          target: "deployment/web",
+          patch: {
+            spec: { template: { spec: { securityContext: { sysctls: [{ name: "kernel.msgmax", value: "1" }] } } } }
+          }
+        }
+      }
+    ]
+    expectInconclusive(await run([web()], { steps }), "sysctls")
     const accepted = [{ property: "field.not-modelled", object: "Deployment default/web" }]
     expect((await run([web()], { steps, accepted })).verdict).toBe("held")
   })

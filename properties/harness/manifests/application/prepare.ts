@@ -41,7 +41,7 @@ import {
   suppliedWebhookServices,
   unrenderedSupply
 } from "#properties/harness/manifests/application/unrendered.ts"
-import { type FieldUse, fieldUsesIn } from "#properties/harness/manifests/fields/uses.ts"
+import { type FieldUse, fieldUsesIn, unknownDeviceUses } from "#properties/harness/manifests/fields/uses.ts"
 
 type Objects = ReadonlyArray<ManifestObject>
 
@@ -226,7 +226,8 @@ export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions 
   const namespaces = missing.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } }))
   const objects = [...namespaces, ...included.objects, ...kept].toSorted((a, b) => rankOf(a) - rankOf(b))
   const uncheckedServices = outsideServices(kept, all, maySupply)
-  const fieldUses = fieldUsesIn([...kept, ...later], objectsOf(given))
+  const ofDevices = typeof cluster?.nodes === "object" ? [] : unknownDeviceUses([...kept, ...later])
+  const fieldUses = [...fieldUsesIn([...kept, ...later], objectsOf(given)), ...ofDevices]
   const moved = objectsOf(given).filter((object) => inServiceRange(object) !== object)
   const hasReleases = given.some(({ object }) => settingsOf(object) !== undefined || isUnrenderedMarker(object))
   const isReported = (object: ManifestObject): boolean => !hasReleases || !configuresReleases(object)

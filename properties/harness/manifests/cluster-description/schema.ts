@@ -1,6 +1,8 @@
 /** The short description of a cluster. docs/simulated-cluster.md explains it. */
 import { Schema } from "effect"
 import { Taint } from "#model/events/node-template.ts"
+import { sliceDevices_max } from "#model/limits/devices.ts"
+import { parseSemver } from "#model/objects/cel/semvers.ts"
 import { dnsSubdomain, labelValue, qualifiedName } from "#model/objects/names.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
 import { canonical, quantity } from "#model/objects/quantity.ts"
@@ -18,6 +20,22 @@ const LabelValue = Schema.String.check(valid("a label value", labelValue))
 const Zones = Schema.Array(LabelValue).check(Schema.isMinLength(1), Schema.isUnique())
 const hasValidKeys = (keys: ReadonlyArray<string>): boolean => keys.every((key) => qualifiedName(key).length === 0)
 
+const Version = Schema.String.check(
+  Schema.makeFilter((text) => parseSemver(text) !== undefined, { expected: "a semantic version such as 1.2.0" }))
+const Attribute = Schema.Union([Schema.String, Schema.Int, Schema.Boolean, Schema.Struct({ version: Version })])
+
+/** Devices of one kind on each node of a group, which pods get through ResourceClaims. */
+const DeviceGroup = Schema.Struct({
+  driver: Name.check(Schema.isMaxLength(63)),
+  count: Schema.optionalKey(count(1, sliceDevices_max)),
+  attributes: Schema.optionalKey(Schema.Record(Schema.String, Attribute)),
+  capacity: Schema.optionalKey(Schema.Record(Schema.String, Quantity))
+})
+export type DeviceGroup = typeof DeviceGroup.Type
+const Devices = Schema.Array(DeviceGroup).check(Schema.makeFilter(
+  (groups) => groups.reduce((sum, group) => sum + (group.count ?? 1), 0) <= sliceDevices_max,
+  { expected: `at most ${sliceDevices_max} devices on a node` }))
+
 export const NodeGroup = Schema.Struct({
   name: Schema.optionalKey(Name),
   count: Schema.optionalKey(count(1, 5_000)),
@@ -26,6 +44,7 @@ export const NodeGroup = Schema.Struct({
   memory: Schema.optionalKey(Quantity),
   pods: Schema.optionalKey(count(0, 250)),
   resources: Schema.optionalKey(Schema.Record(Schema.String, Quantity)),
+  devices: Schema.optionalKey(Devices),
   labels: Schema.optionalKey(Schema.Record(Schema.String, LabelValue).check(
     Schema.makeFilter((labels) => hasValidKeys(Object.keys(labels)), { expected: "valid label keys" }))),
   taints: Schema.optionalKey(Schema.Array(Taint).check(
@@ -33,7 +52,9 @@ export const NodeGroup = Schema.Struct({
   /** Turns autoscaling on: the group may grow to this number of nodes. */
   maxCount: Schema.optionalKey(count(1, 5_000))
 }).check(Schema.makeFilter(({ count, maxCount }) => maxCount === undefined || maxCount >= (count ?? 1),
-  { expected: "a maxCount of at least count" }))
+  { expected: "a maxCount of at least count" }),
+Schema.makeFilter(({ devices, maxCount }) => devices === undefined || maxCount === undefined,
+  { expected: "devices or a maxCount, but not both, because the simulated autoscaler ignores devices" }))
 export type NodeGroup = typeof NodeGroup.Type
 
 const providedKinds =

@@ -8,6 +8,7 @@ import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { templateOf, unlessMalformed } from "#properties/harness/manifests/application/objects.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import { hasPublishedCapacity } from "#properties/harness/manifests/cluster-description/storage-capacity.ts"
+import { deviceClaimsIn } from "#properties/harness/manifests/fields/device-claims.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 
@@ -63,6 +64,11 @@ const dependsOn = (workload: ScriptObject, object: ScriptObject, all: Objects, w
         .filter((storageClass) => !hasPublishedCapacity(storageClass, all))
       return claimsOf(workload, all).some((claim) => classes.some((storageClass) => hasClass(claim, storageClass)))
     }
+    case "ResourceClaim":
+    case "ResourceClaimTemplate":
+      return deviceClaimsIn(workload, all).includes(object)
+    case "ResourceSlice":
+      return deviceClaimsIn(workload, all).length > 0
     case "DeviceClass": {
       const resource = String(fieldOf(object, "spec.extendedResourceName"))
       return containersOf(spec).some(({ resources }) => resources?.limits?.[resource] !== undefined)

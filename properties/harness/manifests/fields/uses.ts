@@ -1,4 +1,5 @@
 /** Finds the fields of an application that are not modelled, and the objects whose claims they can decide. */
+import { podSpecPath } from "#properties/application/problems.ts"
 import type { SourceLine } from "#properties/harness/engine/report/report.ts"
 import type { Accepted, ScriptObject } from "#model/events/steps.ts"
 import { decidesPods, type FoundGap, gapsIn } from "#model/objects/fields/gaps.ts"
@@ -6,6 +7,7 @@ import type { Step } from "#model/objects/fields/row.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 import { autoscalerOf, templateOf } from "#properties/harness/manifests/application/objects.ts"
 import { dependentsOf } from "#properties/harness/manifests/fields/dependents.ts"
+import { deviceClaimsIn } from "#properties/harness/manifests/fields/device-claims.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 
@@ -49,6 +51,23 @@ export const fieldUsesIn = (objects: Objects, written: Objects = objects): Reado
       }))
       .filter(({ affected }) => affected.length > 0)
   )
+
+const unknownDevices: FieldUse["gap"] = {
+  decides: "scheduling",
+  says: "The default nodes have no devices; list your nodes and their devices in --cluster",
+  isStricter: true
+}
+
+/** For a cluster whose nodes are not listed. A workload that lacks a claim or a template fails on any cluster. */
+export const unknownDeviceUses = (objects: Objects): ReadonlyArray<FieldUse> => {
+  if (objects.some(({ kind }) => kind === "ResourceSlice")) return []
+  return objects.flatMap((workload) => {
+    const claims = deviceClaimsIn(workload, objects)
+    if (claims.length === 0 || claims.includes(undefined)) return []
+    const subject = subjectOf(workload)
+    return { field: `${podSpecPath(workload)}.resourceClaims`, gap: unknownDevices, subject, affected: [subject] }
+  })
+}
 
 /** The violations that these fields could cause. A run must not report them, and its verdict is inconclusive. */
 export const undecidableBy = (uses: ReadonlyArray<FieldUse>): ReadonlyArray<Accepted> =>

@@ -150,6 +150,16 @@ const ofVolumes: Readonly<Record<string, GuideSpec>> = {
       "Create each missing PVC from its template, with the name `POD-VOLUME` and the pod as its controller."
     ]
   },
+  "resource-claim": {
+    purpose: "This controller gives a pod the ResourceClaims of its templates, and frees devices after their last pod.",
+    steps: [
+      "For a pod that is not terminating, create each missing claim, and name the claims in the pod's status.",
+      "If the pod is bound and has not finished, add it to `status.reservedFor` of each allocated claim.",
+      "For a claim, remove the pods that are done. Read a pod from the API server before you take it as gone.",
+      "After the last consumer, remove the allocation and then the finalizer.",
+      "Delete a generated claim whose pod is done."
+    ]
+  },
   "volume-protection": {
     purpose: "These two controllers keep a deleted PVC while a pod uses it, and a deleted PV while it is bound.",
     steps: [

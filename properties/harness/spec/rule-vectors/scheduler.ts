@@ -1,5 +1,7 @@
 /** Vectors for each filter and score plugin and for a whole cycle, from the rules in properties/scheduler/. */
 import { claimsOf } from "#model/objects/volume-constants.ts"
+import { canMeetClaims } from "#model/scheduler/devices/satisfiable.ts"
+import { deviceClaims, type DeviceCluster } from "#properties/harness/spec/rule-vectors/device-inputs.ts"
 import * as interPod from "#properties/harness/spec/rule-vectors/inter-pod-inputs.ts"
 import * as inputs from "#properties/harness/spec/rule-vectors/node-inputs.ts"
 import { exactly, type Inputs, type RuleFile, ruleFile } from "#properties/harness/spec/rule-vectors/rule-file.ts"
@@ -9,7 +11,7 @@ import { ideal, knownFrom } from "#model/scheduler/cycle.ts"
 import { type KnownNode, plugins } from "#model/scheduler/plugins.ts"
 import { pluginScores, type ScorePlugin, weights } from "#model/scheduler/scores.ts"
 
-type Cluster = inputs.Cluster | volumes.VolumeCluster
+type Cluster = inputs.Cluster | volumes.VolumeCluster | DeviceCluster
 
 const claimsIn = (input: volumes.VolumeCluster): Claims => {
   const find = <T extends { metadata: { name: string } }>(all: ReadonlyArray<T>, name?: string): T | undefined =>
@@ -29,6 +31,10 @@ const claimsIn = (input: volumes.VolumeCluster): Claims => {
 /** The plugin's reasons for rejecting each node. */
 const rejections = (plugin: string, input: Cluster): Record<string, ReadonlyArray<string>> => {
   const { pod } = input
+  if ("slices" in input) {
+    return Object.fromEntries(input.nodes.map((node) =>
+      [node.metadata.name, canMeetClaims(input, pod, node) ? [] : ["cannot allocate all claims"]]))
+  }
   const { around, nodes, used } = knownFrom(input.nodes, input.pods)
   const claims = "csiNodes" in input ? claimsIn(input) : undefined
   const early = claims && rejectionOf(claims)
@@ -105,7 +111,10 @@ const filters = (): ReadonlyArray<RuleFile> => [
     "For each DoNotSchedule constraint, the node must have the topology key, and with the pod its domain may exceed "
     + "the emptiest domain by at most maxSkew matching pods."),
   filter("InterPodAffinity", "interpodaffinity/filtering.go", interPod.requiredPodAffinity,
-    "The node must satisfy the pod's required affinity and anti-affinity, and the other pods' required anti-affinity.")
+    "The node must satisfy the pod's required affinity and anti-affinity, and the other pods' required anti-affinity."),
+  filter("DynamicResources", "dynamicresources/dynamicresources.go", deviceClaims,
+    "The node's free devices must meet the requests and constraints of the pod's unallocated claim. `claims`, "
+    + "`classes` and `slices` are all ResourceClaims, DeviceClasses and ResourceSlices.")
 ]
 
 const scorers = (): ReadonlyArray<RuleFile> => [

@@ -67,6 +67,7 @@ const harmless: Partial<Record<Replaceable, ReadonlyArray<Harmless>>> = {
     withoutOldObject
   ),
   "persistentvolumeclaim-protection": ["persistentvolumeclaims", "persistentvolumes"].flatMap(levelTriggered),
+  "resourceclaim-controller": [withoutOldObject("resourceclaims"), ...levelTriggered("resourceclaimtemplates")],
   "resourcequota-controller": ["pods", "configmaps"].map(chargedByAdmission),
   scheduler: ["nodes", "persistentvolumeclaims", "persistentvolumes"].map(withoutOldObject),
   "serviceaccount-controller": [...levelTriggered("namespaces"), onlyDeletions("serviceaccounts")],

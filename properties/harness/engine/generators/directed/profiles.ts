@@ -294,6 +294,18 @@ export const profiles: ReadonlyArray<Profile> = [
     specs: /finalizers/
   },
   {
+    component: "scheduler",
+    areas: ["devices"],
+    weight: 1,
+    first: ["api.session"],
+    own: /^api\./,
+    around: /^(pod\.delete|node\.(drain|uncordon))/,
+    processes: ["scheduler", ...manager],
+    resources: ["resourceclaims", "resourceclaims", "resourceslices", "pods"],
+    faults: ["device.fail"],
+    hasNodes: true
+  },
+  {
     component: "storage",
     areas: ["volumes"],
     weight: 3,

@@ -1,13 +1,19 @@
-/** Memory modules fail, cooling fails, or a kernel hangs. */
+/** Memory modules or devices fail, cooling fails, or a kernel hangs. */
 import * as fc from "fast-check"
 import { duration, fields, machine, type FaultKinds } from "#properties/harness/engine/generators/faults/kind.ts"
 
-export const partKinds: FaultKinds<"memory.fail" | "cooling.fail" | "kernel.hang"> = {
+export const partKinds: FaultKinds<"memory.fail" | "device.fail" | "cooling.fail" | "kernel.hang"> = {
   "memory.fail": {
     likelihood: 0.1,
     generate: (targets) => fields("memory.fail", { duration_ms: duration, machine: machine(targets),
       hits: fc.constantFrom("nothing", "process", "kernel") }),
     simpler: (fault) => fault.hits === "nothing" ? [] : [{ ...fault, hits: "nothing" }]
+  },
+  "device.fail": {
+    isOutage: false,
+    isPossible: ({ workers }) => workers.some(({ devices = [] }) => devices.length > 0),
+    generate: ({ topology }) => fc.oneof(...topology.workers.flatMap(({ devices = [], name }) => devices.map((device) =>
+      fields("device.fail", { duration_ms: duration, machine: fc.constant(name), device: fc.constant(device.name) }))))
   },
   "cooling.fail": {
     likelihood: 0.1,

@@ -1,5 +1,6 @@
 /** The cases of the scheduler. Their nodes have no kubelets, and no controller taints them. */
 import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import { devices } from "#properties/harness/engine/suite/components/scheduler/devices.ts"
 import { observed_ms, schedulerProcess } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
 import { namespaceSelectors } from "#properties/harness/engine/suite/components/scheduler/namespace-selectors.ts"
 import {
@@ -54,6 +55,7 @@ export const schedulerSuite: Suite = {
     preemption: [...preemption, ...nominations].map(withPriorityClasses),
     volumes: [...volumeFilters, ...volumeChanges].map(withStorage),
     "storage-capacity": storageCapacity.map(withStorage),
+    devices,
     scores,
     "failed-writes": failedWrites,
     "stale-caches": slowBindings,

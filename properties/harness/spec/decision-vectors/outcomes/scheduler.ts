@@ -1,5 +1,5 @@
 /** The nodes to which a cycle may bind its pod. */
-import { hasClaims } from "#model/controllers/volume-protection.ts"
+import { hasAnyClaims } from "#model/scheduler/devices/inventory.ts"
 import { isWaiting, type View } from "#model/scheduler/view.ts"
 import { unmetBy } from "#model/specification.ts"
 import type { Outcome } from "#properties/harness/spec/decision-vectors/outcomes/outcome.ts"
@@ -16,7 +16,7 @@ export const schedulerOutcome: Outcome<View> = {
   of: (view, chart) => {
     const { cluster, pod, unconfirmed } = view
     if (!isWaiting(pod)) return { isWaiting: false }
-    if (hasClaims(pod) || unconfirmed.length > 0) return undefined
+    if (hasAnyClaims(pod) || unconfirmed.length > 0) return undefined
     const allows = (type: string, node: string): boolean => {
       const write = { type, node }
       return unmetBy(chart, view, write).length === 0

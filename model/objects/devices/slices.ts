@@ -1,0 +1,83 @@
+/**
+ * The validation of ResourceSlices.
+ *
+ * Source: pkg/apis/resource/validation/validation.go, v1.36.
+ * Deviates: Of a ResourceSlice's devices, the API server validates only the names and the values of the attributes.
+ */
+import { sliceDevices_max } from "#model/limits/devices.ts"
+import { type Causes, tooMany } from "#model/objects/causes.ts"
+import { parseSemver } from "#model/objects/cel/semvers.ts"
+import type { ResourceSlice } from "#model/objects/devices.ts"
+import type { Attribute } from "#model/objects/devices/selectors.ts"
+import {
+  duplicateIf,
+  eachItem,
+  ifPresent,
+  invalidIf,
+  isRepeated,
+  optionalText,
+  requiredIf,
+  requiredText,
+  unchanged
+} from "#model/objects/field-rules.ts"
+import { dnsLabel, dnsSubdomain } from "#model/objects/names.ts"
+import { validateNodeSelector } from "#model/objects/pod/placement.ts"
+import { validateDriverName } from "#model/objects/volume/sources.ts"
+
+type Spec = ResourceSlice["spec"]
+
+const validateAttribute = (attribute: Attribute, field: string): Causes => {
+  const { version } = attribute
+  return [
+    ...invalidIf(Object.keys(attribute).length !== 1, field, attribute, "exactly one value must be specified"),
+    ...invalidIf(
+      version !== undefined && parseSemver(version) === undefined,
+      `${field}.version`,
+      version,
+      "must be a string compatible with semver.org spec 2.0.0"
+    )
+  ]
+}
+
+const validateDevices = ({ devices = [] }: Spec): Causes => {
+  if (devices.length > sliceDevices_max) return [tooMany("spec.devices", devices.length, sliceDevices_max)]
+  return eachItem(devices, "spec.devices", ({ attributes = {}, name }, at, index) => [
+    ...requiredText(`${at}.name`, name, dnsLabel),
+    ...duplicateIf(isRepeated(devices, index, "name"), at, name),
+    ...Object.entries(attributes).flatMap(([key, value]) => validateAttribute(value, `${at}.attributes[${key}]`))
+  ])
+}
+
+const validateNodes = (spec: Spec): Causes => {
+  const given = (["nodeName", "nodeSelector", "allNodes", "perDeviceNodeSelection"] as const).filter(
+    (name) => spec[name]
+  )
+  const oneForm = "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required"
+  return [
+    ...requiredIf(given.length === 0, "spec", oneForm),
+    ...invalidIf(given.length > 1, "spec", `{${given.join(", ")}}`, `${oneForm}, but multiple fields are set`),
+    ...optionalText("spec.nodeName", spec.nodeName, dnsSubdomain),
+    ...ifPresent(spec.nodeSelector, "spec.nodeSelector", validateNodeSelector)
+  ]
+}
+
+const validatePool = ({ generation, name, resourceSliceCount }: Spec["pool"]): Causes => [
+  ...requiredText("spec.pool.name", name, (text) => text.split("/").flatMap((part) => dnsSubdomain(part))),
+  ...invalidIf(
+    resourceSliceCount <= 0,
+    "spec.pool.resourceSliceCount",
+    resourceSliceCount,
+    "must be greater than zero"
+  ),
+  ...invalidIf(generation < 0, "spec.pool.generation", generation, "must be greater than or equal to zero")
+]
+
+export const validateSlice = ({ spec }: Pick<ResourceSlice, "spec">, existing = { spec }): Causes => [
+  ...validateDriverName("spec.driver", spec.driver),
+  ...validatePool(spec.pool),
+  ...unchanged("spec.pool.name", spec.pool.name, existing.spec.pool.name),
+  ...unchanged("spec.driver", spec.driver, existing.spec.driver),
+  ...unchanged("spec.nodeName", spec.nodeName, existing.spec.nodeName),
+  ...validateNodes(spec),
+  ...validateDevices(spec)
+]

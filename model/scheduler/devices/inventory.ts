@@ -1,0 +1,79 @@
+/**
+ * The devices that a scheduler can allocate, and what a claim asks of them.
+ * Source: k8s.io/api/resource/v1; GatherPools in dynamic-resource-allocation/structured, v1.36.
+ */
+import { hasClaims } from "#model/controllers/volume-protection.ts"
+import {
+  type Device,
+  type DeviceClass,
+  deviceId,
+  type DeviceRequest,
+  exclusiveDevices,
+  hasDeviceClaims,
+  type ResourceClaim,
+  type ResourceSlice
+} from "#model/objects/devices.ts"
+import { attributeOf, evaluateSelectors } from "#model/objects/devices/selectors.ts"
+import type { Pod } from "#model/objects/pod.ts"
+
+/** True if the scheduler reads and writes PVCs or ResourceClaims before it binds the pod. */
+export const hasAnyClaims = (pod: Pod): boolean => hasClaims(pod) || hasDeviceClaims(pod)
+
+export interface Inventory {
+  readonly claims: ReadonlyArray<ResourceClaim>
+  readonly classes: ReadonlyArray<DeviceClass>
+  readonly slices: ReadonlyArray<ResourceSlice>
+}
+
+export interface Offered {
+  readonly id: string
+  readonly driver: string
+  readonly device: Device
+}
+
+export type Request = NonNullable<DeviceRequest["exactly"]> & { readonly name: string }
+
+/** The requests that the rules cover. */
+export const requestsIn = ({ spec }: ResourceClaim): ReadonlyArray<Request> =>
+  (spec.devices?.requests ?? []).flatMap(({ exactly, name }) =>
+    exactly && !exactly.adminAccess ? { ...exactly, name } : []
+  )
+
+export const devicesIn = ({ spec: { devices = [], driver, pool } }: ResourceSlice): ReadonlyArray<Offered> =>
+  devices.map((device) => ({ id: deviceId({ driver, pool: pool.name, device: device.name }), driver, device }))
+
+export const isCurrent = (all: ReadonlyArray<ResourceSlice>, { spec: { driver, pool } }: ResourceSlice): boolean => {
+  const ofPool = all.filter(({ spec }) => spec.driver === driver && spec.pool.name === pool.name)
+  if (ofPool.some(({ spec }) => spec.pool.generation > pool.generation)) return false
+  const newest = ofPool.filter(({ spec }) => spec.pool.generation === pool.generation)
+  const ids = newest.flatMap(devicesIn).map(({ id }) => id)
+  return newest.length === pool.resourceSliceCount && new Set(ids).size === ids.length
+}
+
+export const offeredOn = ({ slices }: Inventory, node: string): ReadonlyArray<Offered> =>
+  slices.filter((slice) => slice.spec.nodeName === node && isCurrent(slices, slice)).flatMap(devicesIn)
+
+export const allocatedIds = (claims: ReadonlyArray<ResourceClaim>): ReadonlySet<string> =>
+  new Set(claims.flatMap(({ status }) => exclusiveDevices(status.allocation)))
+
+/** A string is the error of a selector. */
+export const selection = ({ classes }: Inventory, request: Request, { device, driver }: Offered): boolean | string => {
+  const deviceClass = classes.find(({ metadata }) => metadata.name === request.deviceClassName)
+  if (deviceClass === undefined) return false
+  return evaluateSelectors([...(deviceClass.spec.selectors ?? []), ...(request.selectors ?? [])], driver, device)
+}
+
+export interface Constraint {
+  readonly attribute: string
+  readonly requests: ReadonlyArray<string>
+}
+
+export const constraintsOf = (claim: ResourceClaim): ReadonlyArray<Constraint> =>
+  (claim.spec.devices?.constraints ?? []).flatMap(({ matchAttribute: attribute, requests = [] }) => {
+    if (attribute === undefined) return []
+    return { attribute, requests: requests.length > 0 ? requests : requestsIn(claim).map(({ name }) => name) }
+  })
+
+/** The type and the value of the attribute as one string. Undefined if the device lacks it. */
+export const valueOf = ({ device, driver }: Offered, attribute: string): string | undefined =>
+  JSON.stringify(attributeOf(driver, device, attribute))

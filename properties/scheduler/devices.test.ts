@@ -1,0 +1,122 @@
+import fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { allocate } from "#impl/scheduler/devices/allocator.ts"
+import { devicesByNode } from "#impl/scheduler/devices/pools.ts"
+import { deleteProtection } from "#model/objects/devices.ts"
+import { specification } from "#model/scheduler/devices/decision.ts"
+import { canMeetClaims } from "#model/scheduler/devices/satisfiable.ts"
+import { unmetBy } from "#model/specification.ts"
+import { externalActor } from "#properties/framework/history/clients.ts"
+import { onlyNode } from "#properties/harness/engine/suite/components/shared/devices.ts"
+import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
+
+const driver = "gpu.example.com"
+const node = objectOf("Node", "a")
+const deviceClass = objectOf("DeviceClass", "gpu", {}, { namespace: undefined })
+const sliceOf = (sizes) => {
+  const devices = sizes.map((int, index) => ({
+    name: `d${index}`,
+    attributes: { size: { int }, bus: { int: index % 2 } }
+  }))
+  const spec = { driver, nodeName: "a", pool: { name: "a", generation: 1, resourceSliceCount: 1 }, devices }
+  return objectOf("ResourceSlice", "a", { spec }, { namespace: undefined })
+}
+const requestOf = ([count, size], index) => {
+  const selectors = [{ cel: { expression: `device.attributes["${driver}"].size >= ${size}` } }]
+  return { name: `r${index}`, exactly: { deviceClassName: "gpu", count, selectors } }
+}
+const claimOf = (name, requests, constraints = []) =>
+  objectOf("ResourceClaim", name, { spec: { devices: { requests: requests.map(requestOf), constraints } } })
+const podOf = (name, spec = {}) =>
+  objectOf("Pod", name, {
+    spec: {
+      schedulerName: "default-scheduler",
+      containers: [],
+      resourceClaims: [{ name: "gpu", resourceClaimName: name }],
+      ...spec
+    }
+  })
+const sameBus = { matchAttribute: `${driver}/bus` }
+
+it("the allocator and the rules agree on which claims can be met", () => {
+  const sizes = fc.array(fc.nat(2), { minLength: 2, maxLength: 8 })
+  const requests = fc.array(fc.tuple(fc.integer({ min: 1, max: 2 }), fc.nat(2)), { minLength: 1, maxLength: 3 })
+  const constraints = fc.subarray([{ ...sameBus, requests: ["r0"] }, sameBus, { matchAttribute: `${driver}/size` }])
+  const results = fc.sample(fc.tuple(sizes, requests, constraints), { seed: 1, numRuns: 500 }).map(([all, ...spec]) => {
+    const view = {
+      pod: podOf("web"),
+      claims: [claimOf("web", ...spec)],
+      classes: [deviceClass],
+      slices: [sliceOf(all)]
+    }
+    const demand = { claims: view.claims, classOf: () => deviceClass, allocated: new Set() }
+    const allocation = allocate(demand, "a", devicesByNode(view.slices).get("a"))?.get("web")
+    expect(canMeetClaims(view, view.pod, node)).toBe(allocation !== undefined)
+    if (allocation === undefined) return false
+    const write = { type: "claim.allocated", name: "web", uids: ["web"], node: "a", isProtected: true }
+    expect(unmetBy(specification.chart, view, { ...write, ...allocation.devices })).toEqual([])
+    return true
+  })
+  expect(new Set(results).size).toBe(2)
+})
+
+describe("the trace of an external scheduler", () => {
+  const pair = (name) => claimOf(name, [[2, 1]], [sameBus])
+  const allocated = (name, devices, finalizers = [deleteProtection]) => {
+    const results = devices.map((index) => ({ request: "r0", driver, pool: "a", device: `d${index}` }))
+    const allocation = { devices: { results }, nodeSelector: onlyNode("a") }
+    const status = { allocation, reservedFor: [{ resource: "pods", name, uid: name }] }
+    return objectOf("ResourceClaim", name, { spec: pair(name).spec, status }, { finalizers })
+  }
+  const start = () =>
+    new Outcomes({ isExternal: true, replaced: "scheduler", resources: ["resourceclaims"] })
+      .put(0, "nodes", node, objectOf("Node", "b"))
+      .put(0, "deviceclasses", deviceClass)
+      .put(0, "resourceslices", sliceOf([1, 1, 1, 1, 0]))
+      .put(0, "resourceclaims", pair("web"), pair("db"))
+      .put(0, "pods", podOf("web"), podOf("db"))
+  const writing = (claim, trace = start()) => trace.write(100_000, "update", "resourceclaims", claim, externalActor)
+  const reserved = () => writing(allocated("web", [0, 2]))
+
+  it.each([
+    ["held", [0, 2]],
+    ["haveCounts", [0]],
+    ["areFree", [0, 0]],
+    ["areOffered", [0, 6]],
+    ["areSelected", [0, 4]],
+    ["matchAttributes", [0, 1]],
+    ["isProtected", [0, 2], []]
+  ])("gives %s for the devices %j", (result, devices, finalizers = undefined) => {
+    expect(writing(allocated("web", devices, finalizers)).check("scheduler.allocation-meets-claim")).toContain(result)
+  })
+
+  it("may repeat only an allocation that the scheduler need not know", () => {
+    const id = "scheduler.device-allocated-once"
+    const byOther = (at_ms) =>
+      start()
+        .put(at_ms, "resourceclaims", allocated("web", [0, 2]))
+        .writtenBy("kubectl")
+    expect(writing(allocated("db", [1, 3]), reserved()).check(id)).toBe("held")
+    expect(writing(allocated("db", [0, 2]), reserved()).check(id)).toContain("which default/web has")
+    expect(writing(allocated("db", [0, 2]), byOther(99_999)).check(id)).toBe("allocation-unobserved")
+    expect(writing(allocated("db", [0, 2]), byOther(1_000)).check(id)).toContain("which default/web has")
+  })
+
+  it("must reserve a claim on the node before the binding", () => {
+    const bound = (trace, nodeName) =>
+      trace
+        .write(100_001, "update", "pods", podOf("web", { nodeName }), externalActor)
+        .check("scheduler.claims-reserved-first")
+    expect(bound(reserved(), "a")).toBe("held")
+    expect(bound(reserved(), "b")).toContain("never reserved")
+    expect(bound(start(), "a")).toContain("never reserved")
+  })
+
+  it("must reserve a claim before the pod's sandbox", () => {
+    const created = { type: "sandbox.created", pod: "default/web", podUid: "web" }
+    const started = (trace) =>
+      trace.event(100_001, "container-runtime/a", created).check("kubelet.claims-reserved-first")
+    expect(started(reserved())).toBe("held")
+    expect(started(start())).toContain("never reserved")
+  })
+})
