@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/scenario.schema.json
 # One of a pod's two generated claims is deleted. The pod's status then names only one claim at a time.
-cluster: { nodes: [{ count: 1, devices: [{ driver: gpu.example.com }] }] }
+cluster: { nodes: [{ count: 1 }] }
 manifests:
   - apiVersion: resource.k8s.io/v1
     kind: ResourceClaimTemplate

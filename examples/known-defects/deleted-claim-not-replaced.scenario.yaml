@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/scenario.schema.json
 # The generated claim of a pod that waits for a node is deleted. The pod gets no other.
-cluster: { nodes: [{ count: 1, devices: [{ driver: gpu.example.com }] }] }
+cluster: { nodes: [{ count: 1 }] }
 manifests:
   - apiVersion: resource.k8s.io/v1
     kind: ResourceClaimTemplate

@@ -1,6 +1,7 @@
 import { rmSync } from "node:fs"
 import { expect, it, onTestFinished, vi } from "vitest"
 import { generateWholeRun } from "#properties/harness/engine/generators.ts"
+import { gpus } from "#properties/harness/engine/generators/sessions/devices.ts"
 import { commandsFor } from "#properties/harness/external/on-kubernetes/commands.ts"
 import { boot_ms, onKubernetes, whyNotPlayable } from "#properties/harness/external/on-kubernetes/input.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
@@ -18,6 +19,11 @@ it("an input is not playable if Kubernetes cannot have one of its faults", () =>
   expect(whyNotPlayable(withFault({ type: "watch.hold", process: "scheduler/0" }))).toBeUndefined()
   expect(whyNotPlayable(withFault({ type: "watch.hold", process: "api-server/0" }))).toContain("watch.hold")
   expect(whyNotPlayable(withFault({ type: "disk.lose", machine: "cp-0" }))).toContain("loses its disk")
+})
+
+it("an input with devices is not playable, because pods that wait for ever would confirm any finding", () => {
+  const workers = given.topology.workers.map((worker) => ({ ...worker, devices: gpus(1) }))
+  expect(whyNotPlayable({ ...given, topology: { ...given.topology, workers } })).toContain("devices")
 })
 
 it("a user's controller runs beside a controller manager that leaves it out", () => {

@@ -41,6 +41,9 @@ const hasWebhooks = ({ operations, script }: RunInput): boolean =>
 export const whyNotPlayable = (input: RunInput): string | undefined => {
   const { coreFaults = [], faults, script, topology } = input
   if (hasWebhooks(input)) return "it has webhooks, which a real API server cannot call in the simulation"
+  if (topology.workers.some(({ devices = [] }) => devices.length > 0)) {
+    return "its nodes have devices, for which a real kubelet has no driver"
+  }
   const injected = (script?.steps ?? []).flatMap((step) => (step.type === "inject" ? [step.fault] : []))
   const reasons = [...faults, ...coreFaults, ...injected].map((fault) => whyNotInjectable(fault, topology))
   return whyUnplayable(input) ?? reasons.find((reason) => reason !== undefined)
