@@ -35,8 +35,8 @@ interface Entry {
 
 const versionOf = (pod: Pod): number => Number(pod.metadata.resourceVersion)
 
-/** A merge patch keeps omitted fields, so fields that the kubelet no longer reports must be set to null. */
-const nullFieldsOf = (apiStatus: PodStatus): object =>
+/** A merge patch keeps omitted fields, so those of its own that the kubelet no longer reports must be set to null. */
+const nullFieldsOf = ({ resourceClaimStatuses: _, ...apiStatus }: PodStatus): object =>
   Object.fromEntries(Object.keys(apiStatus).map((key) => [key, null]))
 
 /** A mirror pod leaves its terminal phase when its static pod runs again. */

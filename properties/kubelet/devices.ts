@@ -1,9 +1,12 @@
 /** A node's ResourceSlices follow the health of its devices, and its pods start only with their claims. */
 import type { Line } from "#model/events.ts"
 import { entriesOf, type ResourceSlice } from "#model/objects/devices.ts"
+import { equal } from "#model/objects/equality.ts"
+import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { reservationsOf } from "#properties/framework/claim-changes.ts"
 import type { History } from "#properties/framework/history.ts"
 import { sync_ms } from "#properties/framework/history/bounds.ts"
+import { writerOf } from "#properties/framework/history/clients.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
 import { always, leadsTo, type Property, sharing } from "#properties/framework/property.ts"
 import { Timelines } from "#properties/kubelet/timelines.ts"
@@ -69,7 +72,21 @@ const reservedBeforeStart = always({
   }
 })
 
+/** mergePodStatus in pkg/kubelet/status/status_manager.go, v1.36. */
+const claimStatusesAreKept = always({
+  id: "kubelet.claim-statuses-kept",
+  says: "a kubelet does not change the names of a pod's generated ResourceClaims",
+  each: "pods.updated",
+  needs: [writersAndFaults],
+  while: (_, { line, previous }) =>
+    previous?.status.resourceClaimStatuses !== undefined && writerOf(line) === "kubelet",
+  check: ({ status }, { previous }) =>
+    equal(status.resourceClaimStatuses, previous?.status.resourceClaimStatuses) ||
+    "had its status.resourceClaimStatuses changed by its kubelet"
+})
+
 export const devices: ReadonlyArray<Property> = sharing({ leftOutWith: "devices" }, [
   reservedBeforeStart,
+  claimStatusesAreKept,
   sliceFollowsHealth
 ])

@@ -60,6 +60,18 @@ it("the allocator and the rules agree on which claims can be met", () => {
   expect(new Set(results).size).toBe(2)
 })
 
+it("a kubelet may not drop the names of a pod's claims", () => {
+  const named = { resourceClaimStatuses: [{ name: "gpu", resourceClaimName: "web-gpu" }] }
+  const posted = (status) =>
+    new Outcomes({ isExternal: true, replaced: "scheduler", resources: ["resourceclaims"] })
+      .put(0, "pods", { ...podOf("web"), status: named })
+      .put(1, "pods", { ...podOf("web"), status })
+      .writtenBy("kubelet")
+      .check("kubelet.claim-statuses-kept")
+  expect(posted({ ...named, phase: "Running" })).toBe("held")
+  expect(posted({ phase: "Running" })).toContain("changed by its kubelet")
+})
+
 describe("the trace of an external scheduler", () => {
   const pair = (name) => claimOf(name, [[2, 1]], [sameBus])
   const allocated = (name, devices, finalizers = [deleteProtection]) => {
