@@ -33,6 +33,9 @@ describe("a status write", () => {
     expect(broken(keeps, write("kubelet/n", pod(condition("x/gate"), condition("Ready")), pod(condition("Ready")))))
       .toContain("condition x/gate")
     expect(broken(keeps, write("user/0", both, pod()))).toBeUndefined()
+    const resizing = pod(condition("PodResizeInProgress"))
+    expect(broken(keeps, write("kubelet/n", pod(), resizing))).toBeUndefined()
+    expect(broken(keeps, write("scheduler/0", pod(), resizing))).toContain("condition PodResizeInProgress")
   })
   it("is made on the observed version", () => {
     expect(broken(conditional, [sent("kubelet/n"), asked, done, answered("kubelet/n")])).toBeUndefined()

@@ -28,7 +28,8 @@ const heartbeats = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"]
 /** By component and resource: the conditions that the component writes. */
 const own: Readonly<Record<string, Readonly<Record<string, ReadonlyArray<string>>>>> = {
   kubelet: { nodes: heartbeats,
-    pods: ["PodScheduled", "PodReadyToStartContainers", "Initialized", "ContainersReady", "Ready", "DisruptionTarget"]
+    pods: ["PodScheduled", "PodReadyToStartContainers", "Initialized", "ContainersReady", "Ready", "DisruptionTarget",
+      "PodResizePending", "PodResizeInProgress"]
   },
   scheduler: { nodes: [], pods: ["PodScheduled", "DisruptionTarget"] },
   "controller-manager": { nodes: [...heartbeats, "NetworkUnavailable"], pods: ["Ready", "DisruptionTarget"] }

@@ -46,7 +46,10 @@ const asComputed = (status: Status): Status => {
 
 /** True if the kubelet may have set the phase Failed after it had computed the conditions, as TerminatePod does. */
 const mayKeepConditions = (status: Status): boolean =>
-  wasFailedByKubelet(status) || statusesIn(status).some(({ containerID }) => containerID === undefined)
+  wasFailedByKubelet(status) ||
+  statusesIn(status).some(
+    ({ containerID, state }) => containerID === undefined || state?.terminated?.reason === "ContainerStatusUnknown"
+  )
 
 export const containersReady = (spec: PodSpec, status: Status): Verdict => {
   if (status.phase === "Succeeded") return falseWith("PodCompleted")
@@ -221,7 +224,7 @@ export const conditionRules: Rule<View, Write> = {
       - Succeeded: it is False, with the reason PodCompleted.
       - Failed: it is False, with the reason PodFailed. PodCompleted is valid too if the status has a reason and every
         container exited with 0. ContainersNotReady is valid if the status has a reason, or a container has no
-        containerID.
+        containerID or is terminated with the reason ContainerStatusUnknown.
       - Otherwise it is True if every sidecar and regular container is ready. If not, it is False with the reason
         ContainersNotReady and the message "containers with unready status: [NAMES]"`,
     ({ pod }, { status }) => differenceFrom(status, "ContainersReady", containersReady(pod.spec, asComputed(status)))

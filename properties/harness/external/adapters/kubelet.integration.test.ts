@@ -3,6 +3,7 @@ import { rmSync } from "node:fs"
 import { join } from "node:path"
 import { Effect } from "effect"
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
+import { sessionRun } from "#properties/harness/engine/generators/session-run.ts"
 import { failedThenSucceeded } from "#properties/known-defects/failed-then-succeeded.ts"
 import { mirrorOfRejectedPod } from "#properties/known-defects/mirror-of-rejected-pod.ts"
 import { orphanUnmounted } from "#properties/known-defects/orphan-unmounted.ts"
@@ -58,7 +59,7 @@ it.each([failedThenSucceeded, mirrorOfRejectedPod, orphanUnmounted, orphanedPred
   }
 )
 
-describe("the matrix of waits", () => {
+describe("written inputs and the matrix of waits", () => {
   // By default the cells are spread over all waits.
   const stride = Math.max(1, Math.floor(cells.length / Number(process.env["PLIMSOLL_CASES"] ?? 14)))
   let player: Player
@@ -72,6 +73,11 @@ describe("the matrix of waits", () => {
       {}
     )
   }, timeout)
+
+  it("pods with resources of their own are not resized", async () => {
+    const outcome = await player.play({ source: sessionRun("pod.podLevelResources", 1) }, new AbortController().signal)
+    expect(outcome).toMatchObject({ violations: [], undecided: [] })
+  })
 
   it.each(cells.filter((_, index) => index % stride === 0))("$wait holds with the event $event", async ({ input }) => {
     const outcome = await player.play({ source: input }, new AbortController().signal)

@@ -65,8 +65,10 @@ func isOnVirtualTime() bool {
 }
 
 func run(ctx context.Context, gates string) error {
-	// Without this gate the kubelet needs the kernel's log, /dev/kmsg.
-	if err := utilfeature.DefaultMutableFeatureGate.Set("KubeletInUserNamespace=true," + gates); err != nil {
+	// Without the first gate the kubelet needs the kernel's log, /dev/kmsg. With the second it keeps trying to resize a
+	// pod with pod-level resources, because it records them as applied only when it creates the pod's cgroup.
+	const ownGates = "KubeletInUserNamespace=true,InPlacePodLevelResourcesVerticalScaling=false,"
+	if err := utilfeature.DefaultMutableFeatureGate.Set(ownGates + gates); err != nil {
 		return err
 	}
 	capabilities.Initialize(capabilities.Capabilities{AllowPrivileged: true})
