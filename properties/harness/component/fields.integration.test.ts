@@ -26,7 +26,9 @@ const check = async (accepted) => {
 
 it("names the field instead of blaming the scheduler, and holds if the scenario accepts it", async () => {
   const message = expect.stringContaining("Deployment default/web: spec.template.spec.volumes[0].iscsi is not modelled")
-  expect(await check([])).toMatchObject({ exitCode: 5, findings: [], undecided: [{ message }] })
-  const accepted = [{ property: "field.not-modelled", object: "Deployment default/web" }]
+  // The second pod is really unschedulable, which is the application's fault.
+  const pending = { property: "app.pod-scheduled", object: "Deployment default/web" }
+  expect(await check([pending])).toMatchObject({ exitCode: 5, findings: [], undecided: [{ message }] })
+  const accepted = [pending, { property: "field.not-modelled", object: "Deployment default/web" }]
   expect(await check(accepted)).toMatchObject({ exitCode: 0, undecided: [] })
 })

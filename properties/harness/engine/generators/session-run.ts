@@ -6,6 +6,7 @@ import type { RunInput } from "#properties/harness/engine/generators/run-input.t
 import { sessions } from "#properties/harness/engine/generators/sessions.ts"
 import { gpus } from "#properties/harness/engine/generators/sessions/devices.ts"
 import { legacyResources } from "#properties/harness/engine/generators/sessions/legacy.ts"
+import { driverResources } from "#properties/harness/engine/generators/sessions/provisioning.ts"
 
 export const sessionRun = (topic: string, seed: number): RunInput => {
   const hasDevices = topic.startsWith("device.")
@@ -27,6 +28,7 @@ export const sessionRun = (topic: string, seed: number): RunInput => {
     hasStorage: true,
     resources: [
       ...legacyResources,
+      ...driverResources,
       "runtimeclasses",
       "statefulsets",
       "daemonsets",

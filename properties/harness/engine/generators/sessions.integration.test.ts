@@ -21,6 +21,18 @@ it.each([
 })
 
 it.each([
+  "claim.attachRequired",
+  "claim.storageCapacity",
+  "pod.podLevelResources",
+  "pod.selectedNamespaces",
+  "service.hostNetwork",
+  "service.trafficDistribution"
+])("%s holds", (topic) => {
+  const { broken, verdict } = run(sessionRun(topic, 1), judging().options)
+  expect(broken?.message ?? verdict).toBe("held")
+})
+
+it.each([
   ["open.replicationController", "replication-controller.", { replicaSet: { victims: () => [] } }],
   ["open.mirroredEndpoints", "endpoint-slice-mirroring.", { endpointSliceMirroring: idle }],
   ["claim.ephemeral", "ephemeral-volume.", { ephemeralVolume: idle }],
