@@ -10,7 +10,8 @@ const cause = (finding: Finding, history: History): boolean => {
   const pod = objectOf(finding, history, "pods")
   if (pod === undefined) return false
   const generated = [...resourceclaims.changedBy("owner", pod.metadata.uid, -Infinity)]
-  return generated.some((uid) => resourceclaims.get(uid) === undefined)
+  // The index also has a claim that is created only after this moment.
+  return generated.some((uid) => resourceclaims.versions(uid).some(({ object }) => object === undefined))
 }
 
 export const deletedClaimNotReplaced: KnownDefect = {

@@ -128,12 +128,13 @@ const fieldsGenerated = (): Set<string> => {
 
 const notGenerated = {
   "the API server, a controller or a driver writes it": [
-    /^(csinodes|leases|volumeattachments|namespaces) /,
+    /^(csinodes|leases|volumeattachments|namespaces|resourceslices) /,
     /^nodes (podCIDRs|providerID|taints\.timeAdded)/,
     /^persistentvolumes csi/,
     /^services healthCheckNodePort/,
     /\.matchFields/
   ],
+  "it is not modelled, so the rules only skip what has it": [/^resourceclaims .*\.adminAccess$/],
   "it is only compared with another template, or looked for in any kind": [
     / template$/,
     / template\.(\$patch|metadata\.(annotations|finalizers))/,

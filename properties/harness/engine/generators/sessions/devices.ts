@@ -57,7 +57,8 @@ const demand: fc.Arbitrary<Fields> = fc.oneof(
     requesting(selecting(hasMemory("40Gi"))),
     requesting({ allocationMode: "All" }),
     requesting({}, selecting(hasMemory("40Gi"))),
-    { ...requesting({ count: 2 }), constraints: sameBus }
+    { ...requesting({ count: 2 }), constraints: sameBus },
+    { ...requesting({}, { count: 2 }), constraints: [{ ...sameBus[0], requests: ["r1"] }] }
   )
 )
 
@@ -188,7 +189,8 @@ const ofWorkloads: Sessions[string] = ({ topology }) => {
         [create("jobs", job)]
       )
     )
-  const first = [demand.map((devices) => createClaimTemplate(name, devices)), deployment]
+  const metadata = { labels: { app: name }, annotations: { team: "research" } }
+  const first = [demand.map((devices) => createClaimTemplate(name, devices, metadata)), deployment]
   return sessionOf(first, changes, [clusterChanges(topology.workers.map((worker) => worker.name))])
 }
 
