@@ -177,6 +177,11 @@ const unschedulableIsFlushed = always("scheduler.unschedulable-pod-flushed",
 const leads = ({ able }: History, actor: string, { hasLed }: Queue): boolean =>
   hasLed && able.actor("scheduler") === actor
 
+const listingNamespaces = {
+  name: "listing-namespaces",
+  reason: "The scheduler lists Namespaces once a pod has a namespaceSelector, and begins no cycle until it has them."
+}
+
 const neverIdle = always("scheduler.no-idling", "an idle leading scheduler pops any pod that is eligible", [68],
   (history) => {
     const queues = new Queues()
@@ -194,7 +199,9 @@ const neverIdle = always("scheduler.no-idling", "an idle leading scheduler pops 
       }
       if (typeof before !== "number" || !leads(history, actor, queue)) return undefined
       const idle_ms = Math.min(at_ms - before, runningFor_ms(history, line))
-      return idle_ms <= request_ms ? satisfied
+      if (idle_ms <= request_ms) return satisfied
+      const [firstList] = history.informers.withoutWatch(actor, "namespaces")
+      return firstList !== undefined && at_ms - firstList.to_ms <= request_ms ? listingNamespaces
         : `${actor} was idle for ${Math.round(idle_ms)} ms with eligible pods in its queue`
     }
   }, ["scheduling.placed", "scheduling.failed", "scheduling.skipped", "schedulerProcess.led", ...queueEvents], {
