@@ -17,7 +17,7 @@ import {
 } from "#impl/http/identities.ts"
 import { invalidRequest, Refusal, unauthorized } from "#impl/http/refusals.ts"
 import { reviewed, reviewResources } from "#impl/http/reviews.ts"
-import { Tokens } from "#impl/http/tokens.ts"
+import { administratorName, Tokens } from "#impl/http/tokens.ts"
 import type { User } from "#impl/ports/api.ts"
 import { type Action, denialOf, isPrivileged, type Policy, type Requester } from "#model/objects/rbac.ts"
 
@@ -119,7 +119,9 @@ export class Access {
     const connection = stream?.session ?? socket
     if (!this.#certified.has(connection)) this.#certified.set(connection, certifiedIdentity(socket as TLSSocket))
     const [certified, token] = [this.#certified.get(connection), /^bearer (\S+)$/i.exec(headers.authorization ?? "")]
-    if (certified !== undefined || token === null) return certified
+    // Deviates: A bearer token takes precedence over the administrator's client certificate, so that `kubectl --token`
+    // acts as the token's user.
+    if (token === null || (certified !== undefined && certified.username !== administratorName)) return certified
     const status = this.#tokens.review(backend, token[1]!)
     return status.authenticated === true ? status.user : undefined
   }

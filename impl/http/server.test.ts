@@ -52,7 +52,15 @@ test.each([["HTTP/1.1", http1], ["HTTP/2", http2]])("client certificates authent
     { name: "plimsoll-admin", groups: ["system:masters", "system:authenticated"] }])
 })
 
-test("without a client authority, a certificate authenticates no user", async () => {
+test("the administrator's certificate authenticates, but never in place of a token that is sent with it", async () => {
+  const { server, users } = await started({})
+  expect(await http2(server, server.client)).toBe(200)
+  expect(await http1(server, server.client, { authorization: "Bearer wrong" })).toBe(401)
+  expect(await http1(server, (await started({})).server.client)).toBe(401)
+  expect(users).toEqual([{ name: "plimsoll-admin", groups: ["system:masters", "system:authenticated"] }])
+})
+
+test("without a client authority, another certificate authenticates no user", async () => {
   expect(await http1((await started({})).server, await certify(alice, authority))).toBe(401)
 })
 

@@ -5,8 +5,9 @@ import { type AddressInfo, isIPv6, type Server, type Socket } from "node:net"
 import { networkInterfaces } from "node:os"
 import { Access } from "#impl/http/access.ts"
 import type { Backend } from "#impl/http/backend.ts"
-import { certify } from "#impl/http/certificates.ts"
+import { certify, type KeyPair } from "#impl/http/certificates.ts"
 import { handlerOf } from "#impl/http/handler.ts"
+import { administratorName } from "#impl/http/tokens.ts"
 
 const loopback = "127.0.0.1"
 
@@ -19,7 +20,7 @@ export interface ListenOptions {
   /** Without `certificate` and `key`, a self-signed certificate is generated. */
   readonly certificate?: string
   readonly key?: string
-  /** A client certificate that this authority signed authenticates its subject. */
+  /** A client certificate that this authority signed authenticates its subject. By default one is generated. */
   readonly clientAuthority?: string
   /** Must be false for a cluster without RBAC, where every authenticated user may do everything. */
   readonly rbac?: boolean
@@ -30,6 +31,8 @@ export interface Listening {
   /** The server's certificate in PEM. A generated one is its own authority. */
   readonly certificate: string
   readonly token: string
+  /** The administrator's client certificate, unless `clientAuthority` was given. */
+  readonly client?: KeyPair | undefined
   readonly tokenFor: Access["tokenFor"]
   /** Must be called before control returns to the event loop. */
   readonly serve: (backend: Backend) => void
@@ -54,9 +57,11 @@ export const listen = async (port: number, options: ListenOptions = {}): Promise
   const { cert, key } = certificate === undefined ? await certify({ name: "plimsoll", hosts: namesOf(host) })
     : { cert: certificate, key: options.key! }
   const access = new Access(options.rbac ?? true)
+  const authority = clientAuthority === undefined ? await certify({ name: "plimsoll-clients" }) : undefined
+  const client = authority && await certify({ name: administratorName, organizations: ["system:masters"] }, authority)
   // The handshake accepts any client certificate, so that an invalid one gets a Status.
   const server = createSecureServer({ cert, key, allowHTTP1: true, maxSessionMemory: 256,
-    ...clientAuthority === undefined ? {} : { ca: clientAuthority, requestCert: true, rejectUnauthorized: false } })
+    ca: clientAuthority ?? authority!.cert, requestCert: true, rejectUnauthorized: false })
   const sockets = new Set<Socket>()
   server.on("connection", (socket: Socket) => {
     sockets.add(socket.setNoDelay().on("close", () => sockets.delete(socket)))
@@ -65,7 +70,7 @@ export const listen = async (port: number, options: ListenOptions = {}): Promise
   const reachedAt = isWildcard(host) ? loopback : isIPv6(host) ? `[${host}]` : host
   return {
     url: `https://${reachedAt}:${(server.address() as AddressInfo).port}`, certificate: cert, token: access.token,
-    tokenFor: (...account) => access.tokenFor(...account),
+    client, tokenFor: (...account) => access.tokenFor(...account),
     serve: (backend) => void server.on("request", handlerOf(backend, access)),
     close: () => {
       server.close()

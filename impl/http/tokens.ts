@@ -18,6 +18,8 @@ import type { Pod } from "#model/objects/pod.ts"
 import { accountUserName } from "#model/objects/rbac.ts"
 import { millisOf, timeOf } from "#model/objects/time.ts"
 
+export const administratorName = "plimsoll-admin"
+
 /** Also the audience of the API server. */
 export const issuer = "https://kubernetes.default.svc.cluster.local"
 const [lifetime_s, lifetime_min_s, lifetime_max_s] = [3_600, 600, 2 ** 32]
@@ -145,7 +147,7 @@ export class Tokens {
   /** A token is valid if it is meant for one of the audiences. */
   review(backend: Backend, token: string, wanted: ReadonlyArray<string> = [issuer]): TokenStatus {
     if (this.#isSame(token, this.administrator) && wanted.includes(issuer)) {
-      const user = { username: "plimsoll-admin", groups: ["system:masters", authenticated] }
+      const user = { username: administratorName, groups: ["system:masters", authenticated] }
       return { authenticated: true, user, audiences: [issuer] }
     }
     const [header, payload = ""] = token.split(".")

@@ -1,5 +1,6 @@
 /** The kubeconfig of a served cluster. */
 import { parse, stringify } from "yaml"
+import type { KeyPair } from "#impl/http/certificates.ts"
 
 export interface Credentials {
   readonly url: string
@@ -7,17 +8,20 @@ export interface Credentials {
   readonly certificate: string
   /** The administrator's bearer token. */
   readonly token: string
+  /** The same user's certificate, for a client that takes no token. */
+  readonly client?: KeyPair | undefined
 }
 
 const name = "plimsoll"
 const heading = "# Written by plimsoll serve. It is valid until that process ends.\n"
 
 export const kubeconfigOf = (
-  { certificate, token, url }: Credentials, namespace?: string
+  { certificate, client, token, url }: Credentials, namespace?: string
 ): string => heading + stringify({
   apiVersion: "v1", kind: "Config", "current-context": name,
   clusters: [{ name, cluster: { server: url, "certificate-authority-data": btoa(certificate) } }],
-  users: [{ name, user: { token } }],
+  users: [{ name, user: { token,
+    ...client && { "client-certificate-data": btoa(client.cert), "client-key-data": btoa(client.key) } } }],
   contexts: [{ name, context: { cluster: name, user: name, namespace } }]
 }, { lineWidth: 0 })
 

@@ -135,7 +135,7 @@ export class Installation {
     const { hostname, port } = new URL(api.url)
     const inCluster = { ...files.variables, KUBERNETES_SERVICE_HOST: hostname, KUBERNETES_SERVICE_PORT: port }
     const kubeconfig = join(files.root, "kubeconfig")
-    const credentials = { ...api, token: isAdministrator ? api.token : this.#token }
+    const credentials = isAdministrator ? api : { url: api.url, certificate: api.certificate, token: this.#token }
     writeFileSync(kubeconfig, kubeconfigOf(credentials, this.#namespace), { mode: 0o600 })
     return {
       command: command.toSpliced(argumentsAt, 0, ...args),
