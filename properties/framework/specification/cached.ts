@@ -169,11 +169,11 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
     const { namespace = of === "namespaces" ? key : undefined } = subject.metadata as { readonly namespace?: string }
     const isNear = ({ metadata }: ApiObject): boolean =>
       namespace === undefined || (metadata.namespace ?? namespace) === namespace
-    const concerned = {
+    const readsOf = (candidate: ApiObject): object => ({
       ...Object.fromEntries(reads.map((resource) => [resource, { only: isNear }])),
       [of]: { only: (other: ApiObject) => keyOf(other) === key },
-      ...readsFor?.(subject as never, write, history)
-    }
+      ...readsFor?.(candidate as never, write, history)
+    })
     const someView: Decision<View, Write>["someView"] = (allows) => {
       const views = history.views.of(line, { isUntilCommit: true })
       const { ahead_ms, behind_ms } = this.#clocks.skew()
@@ -182,13 +182,21 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
         from_ms: history.epoch_ms + views.observedUntil_ms(of) - behind_ms,
         to_ms: history.epoch_ms + line.at_ms + viewLag_ms + ahead_ms
       }
-      const result = views.allow(concerned as never, (some) => {
-        const caches = some as unknown as Stored
+      const isAllowedIn = (some: unknown): boolean => {
+        const caches = some as Stored
         const cached = caches[of].named(key)
         return (
           cached !== undefined && this.#allows(cached, caches, clock, { history, line, write, earlier: none })(allows)
         )
-      })
+      }
+      let result = views.allow(readsOf(subject) as never, isAllowedIn)
+      // The sync may have been for an earlier object of that name, to which other dependents matter.
+      const tried = new Set([subject.metadata.uid])
+      for (const earlier of result === false ? views.versions(of, key) : none) {
+        if (result !== false || earlier === undefined || tried.has(earlier.metadata.uid)) continue
+        tried.add(earlier.metadata.uid)
+        result = views.allow(readsOf(earlier) as never, isAllowedIn)
+      }
       if (result !== false || writerOf(line) !== undefined) return result
       // A recording does not show what came before it, nor which leader wrote.
       const unknown_ms = followsRecorded?.(subject as never, write, history) === true ? 0 : undefined
