@@ -57,6 +57,8 @@ export interface OwnerController<Owner, View> extends Workloads {
   readonly ownerOf?: (object: never) => Owner
   /** The Unix times at which the rules begin to give other results. */
   readonly instantsOf: (view: View) => ReadonlyArray<number>
+  /** The same pods in each other order that can change a decision. An informer lists them in any order. */
+  readonly reordered?: (view: View) => ReadonlyArray<View>
   readonly memory: (history: History) => Memory<Owner, View>
 }
 
@@ -206,7 +208,7 @@ class OwnerObserver<Owner, View> implements Observer<View, OwnerWrite<Owner>> {
   #atSomeTime(timeless: Timeless, clock: Period, origin: Origin, own: OwnWrite, allows: Allows<View>): boolean {
     const viewAt = (now_ms: number): View => this.#memory.viewOf({ ...timeless, now_ms } as OwnerView<Owner>, origin)
     const accepts = (view: View): boolean => {
-      if (!allows(view)) return false
+      if (!allows(view) && this.#controller.reordered?.(view).some(allows) !== true) return false
       this.#memory.remember?.(view, own, origin)
       return true
     }

@@ -54,8 +54,7 @@ const lastFailedPods = (job: Job, failed: ReadonlyArray<Pod>, closed: ReadonlySe
   for (const pod of failed) {
     const index = indexOf(job, pod)
     if (index === undefined || closed.has(index)) continue
-    // Deviates: Of two failed pods of an index with equal failures and ends, the later in the view awaits the
-    // replacement. Kubernetes may take either.
+    // As in Kubernetes, the order of the cache decides between equal pods.
     const other = last.get(index) ?? pod
     if (attemptOf(other) <= attemptOf(pod) && endOf_ms(other) <= endOf_ms(pod)) last.set(index, pod)
   }

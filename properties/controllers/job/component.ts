@@ -5,7 +5,7 @@ import { censusOf } from "#model/controllers/job/census.ts"
 import { specification } from "#model/controllers/job/decision.ts"
 import type { Job } from "#model/controllers/job/laws.ts"
 import { deadlineOf_ms } from "#model/controllers/job/outcome.ts"
-import { actionFor, hasFailed, hasSucceeded, uncountedOf } from "#model/controllers/job/pods.ts"
+import { actionFor, hasFailed, hasSucceeded, indexOf, uncountedOf } from "#model/controllers/job/pods.ts"
 import { backOffIn, type View, type Write } from "#model/controllers/job/view.ts"
 import { batch_ms } from "#model/limits/controllers/job.ts"
 import { trackingFinalizer } from "#model/objects/job.ts"
@@ -16,6 +16,7 @@ import { isSuccess, type OwnWrite } from "#properties/controller/owner/own-write
 import type { History } from "#properties/framework/history.ts"
 import type { Request } from "#properties/framework/history/requests.ts"
 import type { Component } from "#properties/framework/specification/component.ts"
+import { groupBy } from "#properties/framework/group-by.ts"
 
 /** The back-off after one write of the status. */
 interface Entry {
@@ -115,6 +116,18 @@ class BackOffs implements Memory<Job, View> {
   }
 }
 
+/** Of two equal failed pods of an index, the later one awaits the replacement. */
+const reordered = (view: View): ReadonlyArray<View> => {
+  const { owner, pods } = view.cached
+  if (owner.spec.backoffLimitPerIndex === undefined) return []
+  const failed = pods.filter((pod) => hasFailed(owner, pod))
+  const rivals = [...groupBy(failed, (pod) => indexOf(owner, pod)).values()].flatMap((group) => group.slice(0, -1))
+  return rivals.map((last) => ({
+    ...view,
+    cached: { ...view.cached, pods: [...pods.filter((pod) => pod !== last), last] }
+  }))
+}
+
 export const jobController: Component<View, Write> = ownerComponent<Job, View>({
   name: "the Job controller",
   part: "job-controller",
@@ -124,5 +137,6 @@ export const jobController: Component<View, Write> = ownerComponent<Job, View>({
   reaction_ms: 2 * batch_ms,
   specification,
   instantsOf: ({ cached }) => [deadlineOf_ms(cached.owner)],
+  reordered,
   memory: (history) => new BackOffs(history)
 })

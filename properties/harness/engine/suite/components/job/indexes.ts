@@ -281,9 +281,8 @@ export const indexes: ReadonlyArray<Situation> = [
   },
   {
     name: "Two adopted pods of one index that failed without a failure count get one replacement",
-    // The pods end at different times, because a controller may keep either of two equal pods for the replacement.
     given: ["first", "second"].flatMap((name) => [
-      after(2_000, podOf("work", name, idle, { annotations: { [indexKey]: "0" } })),
+      podOf("work", name, idle, { annotations: { [indexKey]: "0" } }),
       patchStatus("pods", name, { phase: "Failed" })
     ]),
     when: [job({ ...indexed, ...ownSelector, backoffLimitPerIndex: 3 })],
