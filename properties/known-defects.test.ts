@@ -197,6 +197,11 @@ it("a deleted EndpointSlice that is not replaced is known only if the controller
     .put(0, "endpointslices", slice)
   const deletedAt = (at_ms) => start().drop(at_ms, "endpointslices", slice).check("endpoint-slice.converges")
   expect([deletedAt(5), deletedAt(50)]).toEqual(["slice-deletion-ignored", expect.stringContaining("no EndpointSlice")])
+  const outcome = { change_ms: 0, ends: [{ resource: "endpointslices", count: 1 }], timeline: [] }
+  const operation = { type: "api.session", topic: "default", steps: [], outcome }
+  const endOfCase = (at_ms) => start().event(0, "user/0", { type: "operation.invoked", operation })
+    .drop(at_ms, "endpointslices", slice).check("case.end-state-reached")
+  expect([endOfCase(5), endOfCase(50)]).toEqual(["slice-deletion-ignored", expect.stringContaining("ends with 0")])
   const afterDeletion = (outcomes: Outcomes) =>
     outcomes.drop(2_000, "endpointslices", slice).check("endpoint-slice.converges")
   expect(afterDeletion(start().drop(1_000, "services", service("web")).put(1_000, "services", service("new"))))

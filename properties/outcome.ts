@@ -1,6 +1,6 @@
 /**
  * Each case of a suite has the outcome that it states. These properties read no rule of the specification, so a gap in
- * the rules cannot make a case pass. Only a known defect that a claim names exempts that claim.
+ * the rules cannot make a case pass. Only a known defect exempts a claim.
  */
 import { replaceable } from "#model/events/replaceable.ts"
 import {
@@ -13,6 +13,8 @@ import {
   type Violation
 } from "#properties/framework/property.ts"
 import { OutcomeClaims, type UnmetClaim } from "#properties/outcome/claims.ts"
+import { canOccur } from "#properties/framework/property/known-defect.ts"
+import { knownDefects } from "#properties/known-defects.ts"
 
 const violationOf = ({ expected, found, id }: UnmetClaim): Violation => ({
   expected,
@@ -20,7 +22,7 @@ const violationOf = ({ expected, found, id }: UnmetClaim): Violation => ({
   objects: [{ kind: "Namespace", name: id }]
 })
 
-const endStateMonitor: Eventually["make"] = (_history, _giveUp, countExemption) => {
+const endStateMonitor: Eventually["make"] = (history, _giveUp, countExemption) => {
   const claims = new OutcomeClaims()
   return {
     line: (line) => claims.onEvent(line),
@@ -28,8 +30,10 @@ const endStateMonitor: Eventually["make"] = (_history, _giveUp, countExemption) 
       const unmet = claims.unmetAtEnd()
       for (const claim of unmet) {
         if (claims.aborted.has(claim.id)) continue
-        if (claim.knownDefect === undefined) return violationOf(claim)
-        countExemption?.({ name: claim.knownDefect })
+        const race = knownDefects.find((defect) => canOccur(defect, history) && defect.occursIn?.(claim.id, history))
+        const name = claim.knownDefect ?? race?.name
+        if (name === undefined) return violationOf(claim)
+        countExemption?.({ name })
       }
       return claims.cases - new Set(unmet.map(({ id }) => id)).size
     }

@@ -12,18 +12,33 @@ import { type Finding, type KnownDefect, objectOf } from "#properties/framework/
 /** ASSUMED: a watch event can overtake the response to a write by this much. */
 const overtaking_ms = 10
 
-/** True if the last change of the Service's slices was such a deletion. */
-const hasUntrackedDeletion = ({ at_ms, holders, now, views }: History, service: Service): boolean => {
-  const { namespace, uid } = service.metadata
+type Versions = ReturnType<History["now"]["endpointslices"]["versions"]> | undefined
+
+const lastChangedSlice = ({ now }: History, service: Service): Versions => {
+  const { namespace } = service.metadata
   const [versions] = [...now.endpointslices.changedBy("namespace", namespace, 0)]
     .map((one) => now.endpointslices.versions(one))
     .filter((all) => all.some(({ object }) => object !== undefined && serviceKeyOf(object) === keyOf(service)))
     .toSorted((a, b) => b.at(-1)!.seq - a.at(-1)!.seq)
+  return versions
+}
+
+/** True if the slice was deleted so soon that the controller may have observed that before its own creation. */
+const isOvertaken = (versions: Versions = []): boolean => {
+  const last = versions.at(-1)
+  return last !== undefined && last.object === undefined && last.at_ms - versions[0]!.at_ms <= overtaking_ms
+}
+
+/** True if the last change of the Service's slices was such a deletion. */
+const hasUntrackedDeletion = (history: History, service: Service): boolean => {
+  const { at_ms, holders, now, views } = history
+  const { uid } = service.metadata
+  const versions = lastChangedSlice(history, service)
   const [written, deleted] = [versions?.[0], versions?.at(-1)]
   if (written?.object === undefined || deleted?.object !== undefined) return false
   const leads_ms = holders.of("kube-controller-manager", at_ms)?.since_ms ?? -Infinity
   if (deleted!.at_ms < leads_ms) return false
-  if (deleted!.at_ms - written.at_ms <= overtaking_ms) return true
+  if (isOvertaken(versions)) return true
   // The Service's first sync must have found the slice in its cache.
   if (deleted!.at_ms < views.externallyObservedUntil_ms("endpointslices", now.services.first(uid)!.at_ms)) return false
   return controllerOf(written.object)?.uid === uid
@@ -50,5 +65,7 @@ export const sliceDeletionIgnored: KnownDefect = {
   isSimulated: false,
   components: ["endpointslice-controller"],
   breaks: ["endpoint-slice.converges", "endpoint-slice.converges-promptly"],
-  cause
+  cause,
+  occursIn: (namespace, history) =>
+    history.now.services.by("namespace", namespace).some((service) => isOvertaken(lastChangedSlice(history, service)))
 }

@@ -16,6 +16,7 @@ it.each([
   [{ $not: [1] }, [2], [1, 2]],
   [{ $oneOf: [1, null] }, undefined, 2],
   [{ $min: 2, $max: 3 }, 3, 4],
+  [{ $contains: "b-" }, "web-1", "b1"],
   [{ $startsWith: "web-" }, "web-1", "db-1"]
 ])("the pattern %j matches %j, and not %j", (pattern, matching, other) => {
   expect([matches(matching, pattern), matches(other, pattern)]).toEqual([true, false])

@@ -27,6 +27,7 @@ const operators: Readonly<Record<string, (value: unknown, operand: unknown) => b
   $only: (value, patterns) => matchesOneToOne(itemsOf(value), itemsOf(patterns)),
   $min: (value, bound) => numberOf(value) >= Number(bound),
   $max: (value, bound) => numberOf(value) <= Number(bound),
+  $contains: (value, part) => typeof value === "string" && value.includes(String(part)),
   $startsWith: (value, prefix) => typeof value === "string" && value.startsWith(String(prefix))
 }
 

@@ -129,6 +129,9 @@ const guarding: WatchedObject = {
   afterwards: [newPod(urgent)]
 }
 
+const confidential = "confidential"
+const revealing = { message: { $contains: confidential } }
+
 const crowd = range(18).map((index) => `low-${index}`)
 
 export const preemption: ReadonlyArray<Situation> = [
@@ -202,6 +205,18 @@ export const preemption: ReadonlyArray<Situation> = [
     others: [victim("low", -1, "4")]
   }),
   preempts("a pod of another namespace", ["low"], { ...urgent, others: inOtherNamespace(victim("low", 0, "4")) }),
+  {
+    name: "A preemption does not reveal the preemptor's name in the victim's namespace",
+    cluster: { events: true },
+    given: setUp({ others: inOtherNamespace(victim("low", 0, "4")) }),
+    when: [newPod(urgent, confidential)],
+    ends: [
+      ...isBound(confidential),
+      ...preempted("low"),
+      ...withDeleted(counted("pods", 0, { status: { conditions: [{ type: "DisruptionTarget", ...revealing }] } })),
+      ...counted("events", 0, { involvedObject: { name: "low" }, ...revealing })
+    ]
+  },
   preempts("a pod that may not preempt", ["low"], {
     ...ranked(20, "1"),
     others: [boundPod("low", ranked(10, "4", priorityOf(10, "Never")))]
