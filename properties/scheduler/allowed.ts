@@ -43,6 +43,7 @@ import { podsInFlight } from "#properties/scheduler/placement-order.ts"
 import { exemptionOfFailure, inSomeView, subjectsOf } from "#properties/scheduler/views.ts"
 import { erased } from "#properties/framework/specification/checks.ts"
 import { watchOf } from "#properties/framework/specification/watch.ts"
+import { WaivedConditions } from "#properties/framework/specification/waived-conditions.ts"
 
 interface Rule<Type extends Write["type"]> {
   readonly id: string
@@ -62,26 +63,30 @@ const writtenFields: Readonly<Record<Write["type"], string>> = {
   "victim.deleted": "metadata.deletionTimestamp"
 }
 
-/** The searches pass a problem on as a string, so its end carries the name of the condition. */
+/** The searches pass a problem on as a string, which carries the names of the conditions. */
 const conditionSuffix = (name: string): string => ` (condition ${name})`
 
 const checked = <Type extends Write["type"]>(type: Type, rule: Rule<Type>): Property => {
   const { appliesTo, id, invariants, needs = [], says, search } = rule
   const conditions: ReadonlyArray<string> = rule.conditions
   const requirements = rules[type] as unknown as Readonly<Record<string, Requirement<Write>>>
-  const problemIn = (view: View, write: Write): string | undefined => {
-    if (conditions.includes(stateCondition) && !isWaiting(view.pod))
-      return "was reported on, but does not wait for this scheduler"
-    for (const name of conditions) {
-      const problem = requirements[name]?.problem(view, write)
-      if (problem !== undefined) return problem + conditionSuffix(name)
+  const problemsWith =
+    (names: ReadonlyArray<string>) =>
+    (view: View, write: Write): string | undefined => {
+      if (names.includes(stateCondition) && !isWaiting(view.pod))
+        return `was reported on, but does not wait for this scheduler${conditionSuffix(stateCondition)}`
+      const problems = names.flatMap((name) => {
+        const problem = requirements[name]?.problem(view, write)
+        return problem === undefined ? [] : problem + conditionSuffix(name)
+      })
+      return problems.length === 0 ? undefined : problems.join(", and ")
     }
-    return undefined
-  }
-  const mismatchOf = ({ pod, write }: Decision, found: string): Mismatch => {
-    const condition = conditions.find((name) => found.endsWith(conditionSuffix(name))) ?? conditions[0]!
-    const expected = inOneLine(requirements[condition]?.requires ?? says)
-    return { condition, object: refOf(pod), field: writtenFields[write.type], found, expected }
+  const mismatchesOf = ({ pod, write }: Decision, found: string): ReadonlyArray<Mismatch> => {
+    const named = conditions.filter((name) => found.includes(conditionSuffix(name)))
+    return (named.length > 0 ? named : conditions.slice(0, 1)).map((condition) => {
+      const expected = inOneLine(requirements[condition]?.requires ?? says)
+      return { condition, object: refOf(pod), field: writtenFields[write.type], found, expected }
+    })
   }
   const bearsOnIt = new Set([...conditions, stateCondition, "hasSubject"])
   const property = decisionRule({
@@ -89,9 +94,10 @@ const checked = <Type extends Write["type"]>(type: Type, rule: Rule<Type>): Prop
     says,
     invariants,
     needs,
-    mismatchOf,
+    mismatchesOf,
     make: (history) => {
       const decisions = history.part(Decisions)
+      const waived = history.part(WaivedConditions)
       const watch = watchOf(history, erased(scheduler), `scheduler.${id}`)
       const { find, isFinal, onDecision } = search(history)
       const judge = (decision: Decision, hindsight: Hindsight | undefined): Judgement => {
@@ -99,7 +105,11 @@ const checked = <Type extends Write["type"]>(type: Type, rule: Rule<Type>): Prop
         if (verdict && "unmet" in verdict && !verdict.unmet.some(({ condition }) => bearsOnIt.has(condition))) {
           return decision.cycle?.isProvisional === true && type === "pod.bound" ? podsInFlight : true
         }
-        const result = find(decision, hindsight, problemIn)
+        const required = conditions.filter((name) => !waived.has(`scheduler.${id}`, name))
+        let result = find(decision, hindsight, problemsWith(required))
+        if (result === true && required.length < conditions.length) {
+          result = find(decision, hindsight, problemsWith(conditions.filter((name) => !required.includes(name))))
+        }
         return typeof result === "string" ? describe(decision, result) : result
       }
       const decisionAt = (line: Decision["line"]): Decision | undefined => {

@@ -28,6 +28,7 @@ import type { Need } from "#properties/framework/required-events.ts"
 import { type Decision, waitingPods } from "#properties/scheduler/decisions.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
 import { SchedulerRequests } from "#properties/scheduler/requests.ts"
+import { momentText } from "#properties/framework/moment-text.ts"
 
 /** A client whose rate limiter holds requests back sends several in this time. */
 const break_ms = 500 // ASSUMED
@@ -161,7 +162,7 @@ interface DecisionRule {
   readonly invariants: Invariants
   /** What it reads beside pods and nodes. With "faults" it is not checked on recordings. */
   readonly needs: ReadonlyArray<Need>
-  readonly mismatchOf?: (decision: Decision, problem: string) => Mismatch
+  readonly mismatchesOf?: (decision: Decision, problem: string) => ReadonlyArray<Mismatch>
   readonly make: (history: History) => Judge
 }
 
@@ -181,10 +182,10 @@ const lateDecision = (history: History, judge: Judge["judge"], decision: Decisio
 })
 
 /** A property that checks decisions with hindsight. */
-export const decisionRule = ({ id, invariants, make, mismatchOf, needs, says }: DecisionRule): Always => {
+export const decisionRule = ({ id, invariants, make, mismatchesOf, needs, says }: DecisionRule): Always => {
   const violationOf = (decision: Decision, problem: string, when: string): Violation => ({
     ...about([decision.pod], `${when}Pod ${keyOf(decision.pod)} ${problem}`),
-    ...(mismatchOf && { mismatches: [mismatchOf(decision, problem)] })
+    ...(mismatchesOf && { mismatches: mismatchesOf(decision, problem) })
   })
   const monitor: Always["make"] = (history, _, exempted) => {
     const requests = history.part(SchedulerRequests)
@@ -196,7 +197,7 @@ export const decisionRule = ({ id, invariants, make, mismatchOf, needs, says }: 
         const due = doubtful.shift()!
         const result = judge(due, new Hindsight(history, due))
         if (typeof result === "string") {
-          const found = violationOf(due, result, `at ${(due.line.at_ms / 1_000).toFixed(1)} s, `)
+          const found = violationOf(due, result, `at ${momentText(due.line.at_ms, history)}, `)
           return { ...found, actor: writerOf(due.line), decision: lateDecision(history, judge, due) }
         }
         if (result === true) cases += satisfied

@@ -65,12 +65,15 @@ export const differenceOfEndpoint = (endpoint: Endpoint, service: Service, pod: 
   if (!selects(service, pod)) return { field: "targetRef", found: "a pod that is not selected", expected: "none" }
   if (isOver(pod)) return { field: "targetRef", found: `a pod that has ${pod.status.phase}`, expected: "none" }
   const wanted = descriptionOf(service, pod)
+  // A pod's hostname never changes, so this difference is the same in every view.
+  const ofHostname = differenceAt("hostname", hostname || undefined, wanted.hostname)
+  if (ofHostname !== undefined) return ofHostname
+  if (addressesOf(pod).length === 0) return { field: "targetRef", found: "a pod without an IP", expected: "none" }
   const hasOwnAddresses = addresses.length > 0 && addresses.every((address) => addressesOf(pod).includes(address))
   if (!hasOwnAddresses) {
     return { field: "addresses", found: valueText(addresses), expected: valueText(addressesOf(pod)) }
   }
   return differenceAt("conditions", conditions, wanted.conditions)
-    ?? differenceAt("hostname", hostname || undefined, wanted.hostname)
     ?? differenceAt("nodeName", nodeName, wanted.nodeName)
     ?? differenceAt("targetRef.kind", targetRef?.kind, "Pod")
     ?? differenceAt("targetRef.name", targetRef?.name, pod.metadata.name)

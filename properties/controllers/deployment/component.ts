@@ -88,7 +88,7 @@ function* variantsOf(view: View, caches: Stored, { history, sync, write }: Origi
 const writeOf = ({ change, line, object, previous, resource }: Commit, history: History): Write | undefined => {
   if (resource === "deployments") {
     const [before, after] = [previous as Deployment | undefined, object as Deployment]
-    if (before?.metadata.generation !== after.metadata.generation) return undefined
+    if (before === undefined || before.metadata.generation !== after.metadata.generation) return undefined
     const isSame = equal(before.status, after.status) && revisionOf(before) === revisionOf(after)
     return isSame ? undefined : { type: "status.written", before, after }
   }

@@ -138,7 +138,9 @@ export const allowed = <View, Write extends AnyWrite>(
         return claim.counts?.(verdict.subject as never, verdict.write as Write) === false ? undefined : satisfied
       }
       const object = writtenAt(line, verdict.subject)
-      const found = describeWrite({ ...verdict, unmet }, component.name, line)
+      const others = verdict.unmet.filter((other) => !unmet.includes(other)).map(({ condition }) => condition)
+      const ofOtherProperties = others.length === 0 ? "" : `. The write also fails ${others.join(", ")}`
+      const found = describeWrite({ ...verdict, unmet }, component.name, line) + ofOtherProperties
       const mismatches = unmet.map((condition) => mismatchOfWrite(condition, object))
       return violation({ found, objects: [object, verdict.subject], mismatches })
     }

@@ -20,6 +20,8 @@ import { inOneLine, mismatchOfWork } from "#properties/framework/specification/m
 import { needless, NeedlessWrites } from "#properties/framework/specification/needless-writes.ts"
 import { ReachedTargets, TargetWatch } from "#properties/framework/specification/targets.ts"
 import { retryAfterUnseenFailures_ms } from "#properties/framework/specification/unseen-failures.ts"
+import { WaivedConditions } from "#properties/framework/specification/waived-conditions.ts"
+import { obstacleBehind } from "#properties/framework/obstacles.ts"
 
 /** The result of checking one write. */
 export interface Verdict {
@@ -41,9 +43,8 @@ export const retryBackoff: Exemption = {
 const noView: ReadonlyArray<Unmet> = [
   { condition: "hasSubject", requires: "the object for which it writes is in its informer cache" }
 ]
-/** A view in which no rule applies to the write is the furthest from allowing it. */
-const distanceOf = (unmet: ReadonlyArray<Unmet>): number =>
-  unmet[0]?.condition === stateCondition ? Infinity : unmet.length
+/** Any number of waived conditions count less than one other. */
+const waivedWeight = 0.001
 /** For the watch event, the request, and the time that a sample may lag. */
 const margin_ms = viewLag_ms + 2_000
 const shareSample_ms = 15_000
@@ -73,6 +74,7 @@ export class Watch implements Part {
   readonly #history: History
   readonly #component: AnyComponent
   readonly #clocks: Clocks
+  readonly #waived: WaivedConditions
   readonly #reached: ReachedTargets
   readonly #targets: TargetWatch
   readonly #events: ReadonlySet<string>
@@ -94,6 +96,7 @@ export class Watch implements Part {
     this.#history = history
     this.#component = component
     this.#clocks = history.part(Clocks)
+    this.#waived = history.part(WaivedConditions)
     this.#reached = history.part(ReachedTargets)
     const { at_ms: reached_ms } = this.#reached
     this.#targets = new TargetWatch(component, (target) => {
@@ -224,7 +227,7 @@ export class Watch implements Part {
     if (!isExact && this.#history.requests.of(line).length > 0) this.attempts.notePossibleFailure(keyOf(subject))
     const judged = this.#judge(decision, line)
     if ("name" in judged) return void this.#verdicts.set(line, judged)
-    const followed = judged.unmet.length === 0 ? this.#deadlines : []
+    const followed = this.#distanceOf(judged.unmet) < 1 ? this.#deadlines : []
     this.#isProcessing = false
     const done = new Map(followed.map((deadlines) => [deadlines, deadlines.workDoneBy(subject, write.type)]))
     this.#isProcessing = true
@@ -248,6 +251,12 @@ export class Watch implements Part {
     return names
   }
 
+  /** A view in which no rule applies to the write is the furthest from allowing it. */
+  #distanceOf(unmet: ReadonlyArray<Unmet>): number {
+    const binding = unmet.filter(({ condition }) => !this.ids.some((id) => this.#waived.has(id, condition)))
+    return binding[0]?.condition === stateCondition ? Infinity : binding.length + waivedWeight * unmet.length
+  }
+
   #judge(
     { someView, write }: Decision<never, AnyWrite>,
     { seq }: Line
@@ -259,7 +268,7 @@ export class Watch implements Part {
     let closestView: unknown
     const isAllowed = someView((view) => {
       const unmet = unmetBy(chart, view, write)
-      if (closest === undefined || distanceOf(unmet) < distanceOf(closest)) {
+      if (closest === undefined || this.#distanceOf(unmet) < this.#distanceOf(closest)) {
         closest = unmet
         closestView = view
         applied = conditionsFor(chart, view, write)
@@ -336,6 +345,10 @@ export class Watch implements Part {
       failures.length > 0
     ) {
       exempt.push(...(this.observer.waits?.(subject, work, verified === undefined ? undefined : since, failures) ?? []))
+      // A recording shows no refused attempts, so the obstacle itself exempts a creation.
+      const isUnseen = !requests.hasFaults && work.write === "pod.created"
+      const obstacle = isUnseen ? obstacleBehind(undefined, "creation", subject, this.#history) : undefined
+      if (obstacle !== undefined) exempt.push({ exemption: obstacle, until_ms: Infinity })
       const retry_ms = failures.findLast(isExempt)?.retry_ms
       if (retry_ms !== undefined) exempt.push({ exemption: retryBackoff, until_ms: retry_ms })
       const unseen_ms = retryAfterUnseenFailures_ms(this.#history, this.#component, since_ms)

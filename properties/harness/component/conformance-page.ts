@@ -25,8 +25,15 @@ export interface Row {
   readonly reason?: string | undefined
   /** The known defects that the program has shown in this property. Without a failure, they make it "not met". */
   readonly defects?: ReadonlyArray<{ readonly name: string; readonly says: string }>
+  /** The waived conditions that its writes have failed. They have the same effect. */
+  readonly waived?: ReadonlyArray<{ readonly condition: string; readonly writes: number }>
   readonly failure?:
-    | { readonly message: string; readonly runs: number; readonly steps: ReadonlyArray<string> }
+    | {
+        readonly message: string
+        readonly runs: number
+        readonly steps: ReadonlyArray<string>
+        readonly causes?: ReadonlyArray<string>
+      }
     | undefined
 }
 
@@ -86,11 +93,11 @@ const classOf = (status: string): string => status.replace(" ", "-")
 const link = ({ address, id }: Row, specUrl: string): Content =>
   address === undefined ? html`<code>${id}</code>` : html`<a href="${specUrl}${address}"><code>${id}</code></a>`
 
-const failureText = ({ message, runs, steps }: NonNullable<Row["failure"]>): Content => {
+const failureText = ({ causes = [], message, runs, steps }: NonNullable<Row["failure"]>): Content => {
   const more = steps.length > steps_max ? [`… and ${plural(steps.length - steps_max, "more step")}`] : []
   const shown = [...steps.slice(0, steps_max), ...more].join("\n")
   return html`<p><b>Violated in ${plural(runs, "run")}:</b> ${message.split("\n")[0]}</p>
-    ${steps.length > 0 && html`<pre>${shown}</pre>`}`
+    ${bullets(causes)} ${steps.length > 0 && html`<pre>${shown}</pre>`}`
 }
 
 const defectsText = ({ defects = [] }: Row): Content =>
@@ -98,6 +105,14 @@ const defectsText = ({ defects = [] }: Row): Content =>
     ({ name, says }) =>
       html`<p>
         <b>Known defect <code>${name}</code>:</b> ${sentence(says)}
+      </p>`
+  )
+
+const waivedText = ({ waived = [] }: Row): Content =>
+  waived.map(
+    ({ condition, writes }) =>
+      html`<p>
+        <b>Waived condition <code>${condition}</code>:</b> not met by ${plural(writes, "write")}.
       </p>`
   )
 
@@ -114,7 +129,7 @@ const rowHtml = (row: Row, specUrl: string): Content =>
       ${link(row, specUrl)}
       <p>${sentence(row.says)}</p>
       ${row.reason !== undefined && html`<p class="muted">Not exercised: ${prose(row.reason)}.</p>`}
-      ${row.failure && failureText(row.failure)}${defectsText(row)}${exemptionsText(row.exempted)}
+      ${row.failure && failureText(row.failure)}${defectsText(row)}${waivedText(row)}${exemptionsText(row.exempted)}
     </td>
     <td>${row.cases > 0 && count(row.cases)}</td>
   </tr> `
@@ -154,7 +169,8 @@ const requirementsSection = (rows: ReadonlyArray<Row>, specUrl: string): Content
     <p>
       A requirement has passed if it had at least one case and no violation. That is evidence from these runs, and no
       proof. An exempted case is one in which the specification allows any outcome; it is not counted as checked. A
-      requirement is not met if the program has shown a known defect of Kubernetes in it.
+      requirement is not met if the program has shown a known defect of Kubernetes in it, or has failed a waived
+      condition.
     </p>
     ${groups.map(
       ([name, group]) =>

@@ -5,7 +5,7 @@ import { writeExport } from "#properties/harness/spec/spec-directory.ts"
 import { type Conformance, conformancePage, type Row } from "#properties/harness/component/conformance-page.ts"
 import { componentFlags } from "#properties/harness/component/flags.ts"
 import { replacedProperties, replacedReport } from "#properties/harness/external/replaced-report.ts"
-import type { Checked } from "#properties/harness/component/report.ts"
+import { type Checked, waiversOf } from "#properties/harness/component/report.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { version } from "#properties/harness/engine/package-files.ts"
 import { statusOf } from "#properties/harness/engine/report/claims.ts"
@@ -25,6 +25,7 @@ import { profiles } from "#properties/framework/property/traits.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { caseRows } from "#properties/harness/component/suite-report.ts"
 import { specifiedName } from "#model/controllers/names.ts"
+import { causeLine } from "#properties/harness/component/cause-counts.ts"
 
 const specDirectory = "spec"
 const statuses = { held: "passed", violated: "failed", "not checked": "not exercised" } as const
@@ -37,7 +38,12 @@ const omittedFacts = ["Replay", "Log", "Saved inputs", "Corpus", "Component", "C
 export const addressOf = (id: string): string | undefined =>
   specified.has(id) ? `${pageOf(id.split(".")[0]!)}#${anchors.property(id)}` : undefined
 
-const failureOf = ({ message, runs, steps }: Finding): Row["failure"] => ({ message, runs, steps })
+const failureOf = ({ causes = [], message, runs, steps }: Finding): Row["failure"] => ({
+  message,
+  runs,
+  steps,
+  causes: causes.length > 1 ? causes.map(causeLine) : []
+})
 
 const defectsOf = (id: string, { defects }: Checked["tally"]): NonNullable<Row["defects"]> =>
   defects.all.filter(({ property }) => property === id).map(({ defect }) => defect)
@@ -64,7 +70,9 @@ const otherFailuresOf = ({ findings, properties, tally }: Checked, own: Readonly
 }
 
 /** A property that --only or --skip leaves out is still listed, so that the page does not hide it. */
-const rowsOf = ({ findings, plan, tally }: Checked): ReadonlyArray<Row> => {
+const rowsOf = (checked: Checked): ReadonlyArray<Row> => {
+  const { findings, plan, tally } = checked
+  const waivers = waiversOf(checked)
   const { replaced } = plan.cast
   const violated = new Set(findings.map(({ property }) => property))
   const results = replacedReport(replaced, tally.replacedCases.counts(), violated).properties
@@ -77,8 +85,9 @@ const rowsOf = ({ findings, plan, tally }: Checked): ReadonlyArray<Row> => {
     const finding = findings.find(({ property }) => property === id)
     const { exempted, reason, verdict } = result
     const failure = finding && failureOf(finding)
-    const counted = { ...common, cases: checkedOf(result), exempted, defects, failure }
-    if (defects.length > 0 && verdict !== "violated") return { ...counted, status: "not met" }
+    const waived = waivers.filter(({ property, writes }) => property === id && writes > 0)
+    const counted = { ...common, cases: checkedOf(result), exempted, defects, failure, waived }
+    if (defects.length + waived.length > 0 && verdict !== "violated") return { ...counted, status: "not met" }
     return { ...counted, status: statuses[verdict], reason }
   })
 }
@@ -87,7 +96,7 @@ const rowsOf = ({ findings, plan, tally }: Checked): ReadonlyArray<Row> => {
 export const withoutDirectory = (word: string): string => word.replace(/(?<=^|=)(?:\.{0,2}|~)\/(?:[^/]+\/)*/, "")
 
 const commandOf = ({ plan: { cast, flags, seed }, tally }: Checked): string => {
-  const { about, go, only, require, shard, skip } = flags
+  const { about, go, only, require, shard, skip, waive } = flags
   const strict = flags.strict || undefined
   const runs = (tally.runs.findLast(({ isInterrupted }) => !isInterrupted)?.index ?? -1) + 1
   const files = { filename: flags.filename.map((file) => basename(file)), go: go && withoutDirectory(go) }
@@ -103,6 +112,7 @@ const commandOf = ({ plan: { cast, flags, seed }, tally }: Checked): string => {
     require,
     only,
     skip,
+    waive,
     properties,
     clock
   }

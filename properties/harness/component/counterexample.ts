@@ -109,7 +109,8 @@ const rerunCommand = (played: object, { cast, flags }: Plan): string => {
     "clock",
     "turnSeconds",
     "properties",
-    "require"
+    "require",
+    "waive"
   ] as const
   const changed = keys.filter((key) => String(flags[key]) !== String(componentFlags[key].default))
   const { command } = flags

@@ -43,6 +43,7 @@ export const componentFlags = {
   selfCheck: toggle("On virtual time, repeat each run, and compare the events byte for byte"),
   confirm,
   require: list("Also require this optional profile: scores"),
+  waive: list("Accept writes that fail only this condition, given as PROPERTY/CONDITION; it is shown as not met"),
   strict: toggle("Fail on the known defects of Kubernetes too"),
   specUrl: text("Where conformance.html finds the specification (default: a copy beside it, in spec/)"),
   about,

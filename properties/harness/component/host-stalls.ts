@@ -1,8 +1,10 @@
 /** Follows the stalls of the host during one run in real time. */
 import type { Line } from "#model/events.ts"
-import { viewLag_ms } from "#properties/framework/history/bounds.ts"
+import { sync_ms, viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { backoffAfter_ms } from "#properties/framework/history/recovery.ts"
 import { stalled } from "#properties/harness/external/server/live-cluster.ts"
+import type { Broken } from "#properties/harness/engine/check/violation.ts"
+import { sampleEvery_ms } from "#properties/harness/external/server/cpu-waits.ts"
 
 export interface Stalls {
   /** True if the host fell so far behind real time that the process was not held to its deadlines. */
@@ -24,3 +26,7 @@ export class HostStalls {
     this.soFar = { hasStalled: hasWatched, staleUntil_ms }
   }
 }
+
+/** A program that has waited for a core acts late, and on an old view. The rules allow for neither. */
+export const mayFollowStarvation = ({ at_ms, mismatches }: Broken, starved_ms: ReadonlyArray<number> = []): boolean =>
+  mismatches !== undefined && starved_ms.some((by_ms) => at_ms - sync_ms <= by_ms && by_ms <= at_ms + sampleEvery_ms)

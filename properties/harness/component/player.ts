@@ -1,6 +1,6 @@
 /** Plays one run against the external processes. What goes in and comes out is plain data, so a worker can do it. */
 import { basename, dirname } from "node:path"
-import { Effect } from "effect"
+import { Effect, Struct } from "effect"
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import { componentsIn, relays, type Replaced } from "#model/events/replaceable.ts"
@@ -31,7 +31,7 @@ import { encodeLine, type Header } from "#traces/format.ts"
 import type { Counts } from "#traces/page-data/campaign.ts"
 import { noWatch } from "#properties/framework/history/clients.ts"
 import { noProgress, noteProgress, type Progress } from "#properties/harness/engine/suite/results.ts"
-import { HostStalls, type Stalls } from "#properties/harness/component/host-stalls.ts"
+import { HostStalls, mayFollowStarvation, type Stalls } from "#properties/harness/component/host-stalls.ts"
 
 /** What all runs of a campaign share. */
 export interface Cast extends Pick<ComponentOptions, "commands" | "isConfined" | "turn_max_ms"> {
@@ -39,6 +39,7 @@ export interface Cast extends Pick<ComponentOptions, "commands" | "isConfined" |
   readonly clock: ExternalClock
   /** The files of the user's properties. */
   readonly modules: ReadonlyArray<string>
+  readonly waived?: RunInput["waived"]
   /** Of the programs' blocks, if any has counters. */
   readonly offsets?: Code["offsets"] | undefined
   /** The version of --from. */
@@ -168,7 +169,7 @@ export class Player {
   async #playOnce(task: Task, signal: AbortSignal, listener: Listener): Promise<Outcome> {
     const { clock, isConfined, offsets, olderCommand, replaced, turn_max_ms } = this.#cast
     const commands = task.isOlder === true ? [olderCommand!] : this.#cast.commands
-    const { director, input } = this.#planned(task)
+    const { director, input } = withWaivers(this.#planned(task), this.#cast)
     const { coverage, options, selection } = judging(undefined, this.#choice)
     const checks = input.script === undefined ? options : scriptChecks(input.script, this.#choice)
     const { trace } = task
@@ -215,16 +216,15 @@ export class Player {
       isQuiescent: result.rested,
       isInterrupted: played.input.stop_ms !== undefined,
       ...stalls.soFar,
+      ...withoutDoubtful(played),
       started_ms,
       progress,
-      undecided: result.undecided,
       awaiting: awaited.reasons[0],
       requests: played.requests,
       lines: counts.lines,
       simulated_ms: counts.virtual_ms,
       faults: counts.faults,
       processFaults,
-      violations: result.all,
       milestones,
       trace: played.files?.trace,
       log: log?.path,
@@ -233,6 +233,25 @@ export class Player {
       cases: withReached(played.cases, result.reached),
       charts: input.script === undefined ? chartClaims(coverage, selection.ids) : []
     }
+  }
+}
+
+/** A trace or a corpus entry may have the waivers of an earlier check. */
+const withWaivers = (planned: PlannedRun, { waived = [] }: Cast): PlannedRun => ({
+  ...planned,
+  input: { ...Struct.omit(planned.input, ["waived"]), ...(waived.length > 0 && { waived }) }
+})
+
+const withoutDoubtful = ({
+  result,
+  starved_ms
+}: Played): Pick<Outcome, "undecided" | "violations"> & { hasStalled?: true } => {
+  const doubtful = result.all.filter((broken) => mayFollowStarvation(broken, starved_ms))
+  const doubts = doubtful.map(({ id }) => `${id} was violated just after a busy host had kept the program waiting`)
+  return {
+    ...(doubtful.length > 0 && { hasStalled: true }),
+    undecided: [...result.undecided, ...doubts],
+    violations: result.all.filter((broken) => !doubtful.includes(broken))
   }
 }
 

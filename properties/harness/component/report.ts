@@ -29,6 +29,12 @@ import { externalOnly } from "#properties/replaced.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import type { SuiteOutcome } from "#properties/harness/component/suite-campaign.ts"
 import { caseRows, skippedRemark, suiteFacts, suiteUndecided } from "#properties/harness/component/suite-report.ts"
+import {
+  unusedWaiver,
+  type WaivedCondition,
+  waivedConditions,
+  waivedFinding
+} from "#properties/harness/component/waivers.ts"
 
 export interface Checked {
   readonly plan: Plan
@@ -150,12 +156,27 @@ const strictFindings = (checked: Checked): ReadonlyArray<Finding> => {
   return requiredDefects(checked).map((shown) => strictFinding(shown, propertyOf(shown)))
 }
 
+export const waiversOf = ({ plan, tally }: Checked): ReadonlyArray<WaivedCondition> =>
+  waivedConditions(plan.flags.waive, tally.replacedCases.counts())
+
+const waivedFindings = (checked: Checked): ReadonlyArray<Finding> =>
+  waiversOf(checked)
+    .filter(({ writes }) => writes > 0)
+    .map((waiver) =>
+      waivedFinding(
+        waiver,
+        checked.properties.find(({ id }) => id === waiver.property)!
+      )
+    )
+
 const heldSentence = (checked: Checked, doubts: ReadonlyArray<string | undefined>): string => {
   const hasExisting = checked.findings.some(({ isExisting }) => isExisting)
   const claim = hasExisting ? "no violation is new" : "no property was violated"
   const remark = defectsRemark(requiredDefects(checked))
   const held = remark === undefined ? claim : `${claim}, ${remark}`
   const limits = doubts.filter((doubt) => doubt !== undefined)
+  const unmet = waivedFindings(checked).length
+  if (unmet > 0) limits.unshift(`the program does not meet ${plural(unmet, "waived condition")}`)
   return limits.length === 0 ? held : `${held}, but ${limits.join(", and ")}`
 }
 
@@ -167,7 +188,7 @@ const runJson = ({ faults, violations, ...run }: RunRecord): object => ({
 
 export const componentReport = (checked: Checked, context: ModeContext): Report => {
   const { choice, coverage, plan, tally, wall_ms } = checked
-  const findings = [...checked.findings, ...strictFindings(checked)]
+  const findings = [...checked.findings, ...strictFindings(checked), ...waivedFindings(checked)]
   const { cast, given, seed, selected } = plan
   const runs = [...tally.suiteRuns, ...tally.runs]
   const suite = caseRows(plan.suite, checked.suite)
@@ -205,7 +226,13 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
     },
     seed,
     input: given?.file,
-    warnings: [...secretWarnings(!knownSecrets.isEmpty), ...(doubt === undefined ? [] : [doubt])],
+    warnings: [
+      ...secretWarnings(!knownSecrets.isEmpty),
+      ...(doubt === undefined ? [] : [doubt]),
+      ...waiversOf(checked)
+        .filter(({ writes }) => writes === 0)
+        .map(unusedWaiver)
+    ],
     junit: { suite: `plimsoll check --without ${cast.replaced} --seed ${seed}`, conclusive: campaignCase },
     json: () => ({
       seed,

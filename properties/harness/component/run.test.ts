@@ -32,6 +32,8 @@ it.each([
   [["--without", "job", "--require", "speed", "--", "true"], "--require speed: expected one of scores"],
   [["--without", "job", "-f", "examples/scenario/app.yaml", "--", "true"], "-f takes a scenario that names them"],
   [["--without", "job", "--skip-group", "preemption", "--", "true"], "no such group; the groups are counting, "],
+  [["--without", "job", "--waive", "hasZones", "--", "true"], "expected PROPERTY/CONDITION"],
+  [["--without", "job", "--waive", "job.converges/x", "--", "true"], "job.converges has no conditions"],
   [["--without", "job", "--case", "job-0", "--", "true"], "--case job-0: no such case or group"],
   [["--without", "job", "--runs", "0", "--no-examples", "--", "true"], "--runs 0 plays only the suite"],
   [["--without", "job", "--bug", "API-01", "--", "true"], "--bug cannot be combined with --without"],

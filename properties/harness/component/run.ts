@@ -42,6 +42,9 @@ import { externalOnly } from "#properties/replaced.ts"
 import { SuiteCampaign } from "#properties/harness/component/suite-campaign.ts"
 import { chooseCases } from "#properties/harness/component/suite-choice.ts"
 import { Tally } from "#properties/harness/component/tally.ts"
+import { withCauses } from "#properties/harness/component/cause-counts.ts"
+import { checkWaivers } from "#properties/harness/component/waivers.ts"
+import { replacedProperties } from "#properties/harness/external/replaced-report.ts"
 
 /** With the source of an older version, the changed packages get counters instead of the whole module. */
 const buildOptionsOf = ({ clock, from: [from] }: ComponentFlags): BuildOptions => {
@@ -114,6 +117,7 @@ const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.E
       clock,
       commands,
       modules,
+      waived: flags.waive,
       isConfined,
       turn_max_ms,
       offsets: code?.offsets,
@@ -161,7 +165,8 @@ const checkProgram = (setup: Setup, program: Program, context: ModeContext): Pro
       own
     )
     const players = { play, local: new Player(plan.cast, own) }
-    const findings = yield* Effect.promise(() => findingsOf(failures, plan, players, context))
+    const found = yield* Effect.promise(() => findingsOf(failures, plan, players, context))
+    const findings = found.map((finding) => withCauses(finding, tally.causes))
     const choice = { ...filter, ...own }
     const coverage = coverageOf(plan, tally, context.out)
     const corpusNote = describeCorpus?.()
@@ -174,6 +179,7 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
   requirePosix("--without")
   const replaced = componentNamed(flags.without!)
   checkFlags(flags, replaced)
+  checkWaivers(flags.waive, replacedProperties(replaced))
   const shard = shardOf(flags.shard)
   const given = readGivenRun(flags, replaced)
   const suite = chooseCases(flags, replaced)

@@ -16,6 +16,7 @@ import { caseOf, type CaseResult, judgeRun } from "#properties/harness/engine/su
 import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
 import { Stalled } from "#properties/harness/external/virtual-time/stall.ts"
 import { externalStart_ms } from "#properties/framework/history/bounds.ts"
+import { groupBy } from "#properties/framework/group-by.ts"
 
 /** A suite is a fixed test, so --seed changes only the runs after it, which also vary its cases. */
 const suiteSeed = 1
@@ -45,6 +46,9 @@ export interface SuiteOutcome {
 }
 
 const skipped = (reason: string, isOpen: boolean): CaseResult => ({ status: "skipped", reason, isOpen })
+
+const isWrongWrite = ({ mismatches = [] }: Broken): boolean =>
+  mismatches.some(({ condition }) => condition !== undefined)
 
 export class SuiteCampaign {
   readonly #plan: Plan
@@ -201,7 +205,13 @@ export class SuiteCampaign {
       const isLeftOut = result.status === "failed" && ending.includes(result.broken)
       const reason = isLeftOut ? `it violates ${result.broken.id}, which is left out` : undefined
       this.#results.set(one, reason === undefined ? result : skipped(reason, false))
-      if (result.status === "failed" && !isLeftOut) await this.#addFailure(one, result.broken, turn, outcome, signal)
+      if (result.status !== "failed" || isLeftOut) continue
+      // Late work and a wrong end state often follow from the first violation. Another wrong write has its own cause.
+      const writes = counted.filter((broken) => isWrongWrite(broken) && caseOf(broken, turn.cases) === one)
+      for (const [first, ...others] of groupBy([...new Set([result.broken, ...writes])], ({ id }) => id).values()) {
+        await this.#addFailure(one, first!, turn, outcome, signal)
+        for (const other of others) this.#tally.causes.add(other, `case ${one.id}`, this.#plan.cast.waived)
+      }
     }
     return turn.cases.some((one) => results.has(one) && this.#results.get(one)?.status === "failed")
   }

@@ -12,6 +12,7 @@ import { ShownDefects } from "#properties/harness/component/defects.ts"
 import type { Origin } from "#properties/harness/component/inputs.ts"
 import type { Outcome } from "#properties/harness/component/player.ts"
 import type { Claim } from "#properties/harness/engine/report/report.ts"
+import { CauseCounts } from "#properties/harness/component/cause-counts.ts"
 
 /** Where a run's input came from. */
 export interface RunOrigin {
@@ -57,6 +58,7 @@ const isBetter = (example: Example, than: Example): boolean =>
 export class Tally {
   readonly replacedCases = new Cases()
   readonly cases = new Cases()
+  readonly causes = new CauseCounts()
   readonly defects = new ShownDefects()
   /** By index: why a run could not go on. */
   readonly stalls = new Map<number, string>()
@@ -139,7 +141,8 @@ export class Tally {
   #addViolation(example: Example): boolean {
     const known = this.#failures.get(example.broken.id)
     const best = known === undefined || isBetter(example, known) ? example : known
-    const { index, origin } = example.run
+    const { about, index, origin } = example.run
+    this.causes.add(example.broken, origin === "suite" ? `case ${about}` : `run ${index}`, example.input?.waived)
     const indexes = [...(known?.indexes ?? []), ...(origin === "suite" ? [] : [index])].toSorted((a, b) => a - b)
     const existing = (known?.existing ?? 0) + Number(example.comparison === "existing")
     this.#failures.set(example.broken.id, { ...best, count: (known?.count ?? 0) + 1, indexes, existing })

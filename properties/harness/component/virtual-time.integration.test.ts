@@ -105,6 +105,23 @@ it("a violation is shrunk, and its trace repeats with the process and without it
   expect((await inProcess("replay", trace)).stdout).toContain("byte for byte")
 })
 
+it("a waiver accepts its condition and no other, and the page shows it as not met", async () => {
+  const id = "scheduler.bound-node-feasible"
+  const waiving = (condition: string, ...words: Array<string>) =>
+    check("waived", "--only", id, "--waive", `${id}/${condition}`, "--shrink-seconds=0", ...words, "--", probe)
+  expect(await waiving("nodeExists", "-f", saved)).toMatchObject({
+    status: 1,
+    report: {
+      findings: [{ causes: [{ name: "matchesNodeAffinity (spec.nodeName)", count: 1 }] }],
+      warnings: [{ id: "component.unused-waiver" }]
+    }
+  })
+  const { conformancePage, report } = await waiving("matchesNodeAffinity", "--case=scheduler-811824", "--spec-url=spec")
+  expect(report.findings).toMatchObject([{ waiver: expect.stringContaining("matchesNodeAffinity") }])
+  const rows = readFileSync(conformancePage, "utf8").split("<tr ")
+  expect(rows.find((row) => row.startsWith(`id="${id}"`))).toMatch(/>not met<[^]*matchesNodeAffinity/)
+})
+
 it("a shard repeats its runs exactly, and its page lists a skipped requirement as not exercised", async () => {
   const words = ["--seed", "1", "--runs", "2", "--shard", "2/2", "--jobs", "1", "--self-check", "--shrink-seconds", "0"]
   const page = ["--no-examples", "--only", "operator.keeps-running", "--spec-url", "https://example.com/spec"]

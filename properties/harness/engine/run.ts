@@ -89,7 +89,7 @@ export class Run {
         options.record?.(line)
       },
       options.hides === undefined ? replacedIn(input.topology) : [options.hides],
-      { keepsGoing: input.isSuite === true, reportsAtOnce: reportsAtOnce(input) }
+      { keepsGoing: input.isSuite === true, reportsAtOnce: reportsAtOnce(input), waived: input.waived }
     )
     this.#checker.acceptFields(input.script?.accepted)
     if (options.findsTargets === true) for (const monitors of this.#allMonitors) monitors.findTargets()

@@ -6,7 +6,7 @@ import { inputIn } from "#properties/harness/judge/check/simulated-run.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { everything, type Need, sourceOf as needOf } from "#properties/framework/required-events.ts"
 import { isChange } from "#properties/framework/history.ts"
-import { type Allowance, allows, readAllowances } from "#properties/harness/judge/check/allow.ts"
+import { type Allowance, allowancesFor, readAllowances } from "#properties/harness/judge/check/allow.ts"
 import { earlyRestriction, isEarlyRun } from "#properties/harness/judge/check/early-traces.ts"
 import { ExternalChecker } from "#properties/harness/judge/check/checker.ts"
 import { withinOneNamespace } from "#properties/harness/judge/check/namespace.ts"
@@ -27,6 +27,7 @@ import { storedId } from "#properties/harness/engine/check/stored-id.ts"
 import { type Choice, select, type Selection } from "#properties/harness/engine/check/selection.ts"
 import type { Header } from "#traces/format.ts"
 import { notModelledId } from "#properties/harness/engine/check/unmodelled-fields.ts"
+import { objectComplete } from "#properties/harness/judge/check/incomplete-objects.ts"
 
 export interface Given extends Choice {
   readonly ahead_ms?: number
@@ -144,7 +145,8 @@ const check = async (
   const checker = new ExternalChecker({ charts, properties: all.filter(({ id }) => ids.has(id)), allowances, onBatch,
     hasRequestsAt: (at_ms) => !facts.hasTimes || facts.audited === undefined ||
       (at_ms >= facts.audited[0] && at_ms <= facts.audited[1]),
-    limits: () => limitsOf(facts.flags, flags),
+    limits: () => limitsOf(facts.flags, flags), agents: facts.agents,
+    isVerbatim: used.some(({ form }) => form === "recording"),
     ...isSimulatedRun ? { isOwn: true } : trace ? {} : { possibleSources: inRecordings },
     ...isSimulatedRun && isEarlyRun(trace.input.head) ? { restriction: earlyRestriction } : {},
     ...options.rest_ms === undefined ? {} : { rest_ms: options.rest_ms } })
@@ -162,13 +164,13 @@ const check = async (
   const unconfirmed = isConfirmed ? []
     : [`${recorded}: the trace records a violation that its events alone do not show; \`plimsoll replay\` reruns it`]
   return {
-    verdicts, lines: checker.lines, notes: facts.notes,
+    verdicts, lines: checker.lines, notes: [...facts.notes, ...checker.writers.notes],
     undecided: [...checker.undecided(metNeeds), ...unconfirmed, ...isSimulatedRun ? [] : storeDoubts(verdicts)],
     gaps: checker.gaps.map(({ at_ms, why }) => ({ at: timestampOf(at_ms), why })),
     unknownCharts: [...checker.unknownCharts.values()], inputs: facts.accounts.map(({ accounted }) => accounted),
     incomplete: facts.shortfalls, ...isNarrowed ? { isNarrowed } : {},
     unusedAllowances: allowances.filter((allowance) => !verdicts.some(({ allowed = [], id }) =>
-      allowed.some(({ object }) => allows(allowance, id, object))))
+      allowed.some((breach) => allowancesFor(allowances, id, breach).includes(allowance))))
       .filter((allowance) => !checker.fieldDoubts.usedAllowances.has(allowance))
   }
 }
@@ -193,9 +195,10 @@ export const judgeInput = async (
   paths: ReadonlyArray<string>,
   options: Given & { readonly keepsPipes?: boolean; readonly opened?: ReadonlyArray<Opened> }
 ): Promise<Judgement> => {
-  const selection = select(allProperties, options, [watchOrder.id])
-  const ids = new Set([...Object.keys(charts), ...selection.all.map(({ id }) => id), watchOrder.id, notModelledId])
-  const allowances = options.allow === undefined ? [] : readAllowances(options.allow, ids)
+  const ofInput = [watchOrder.id, objectComplete.id]
+  const selection = select(allProperties, options, ofInput)
+  const ids = new Set([...Object.keys(charts), ...selection.all.map(({ id }) => id), ...ofInput, notModelledId])
+  const allowances = options.allow === undefined ? [] : readAllowances(options.allow, ids, selection.all)
   const opened = options.opened ?? await openFiles(paths, options.keepsPipes)
   const isAlone = opened.filter(({ form }) => form !== "other").length === 1
   const complete = isAlone ? options.completeTrace : undefined

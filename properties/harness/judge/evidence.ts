@@ -14,6 +14,7 @@ import {
 } from "#properties/harness/engine/report/report.ts"
 import { skipFor } from "#properties/harness/engine/check/needs.ts"
 import { type Source, sources } from "#properties/framework/required-events.ts"
+import { causeOf } from "#properties/harness/engine/check/causes.ts"
 
 export interface Conclusion extends Pick<Concluded, "sentence" | "verdict"> {
   /** Why the input cannot support "held". With a violation the verdict is that violation all the same. */
@@ -69,6 +70,7 @@ const placeOf = ({ at, object, revision, where }: Breach): string => {
 
 const judgedFinding = ({ breach, claim }: Violated, pages: Pages): Finding => ({
   ...findingOf({ ...claim, ...breach }),
+  cause: breach.chart ?? breach.rejection ?? causeOf(breach),
   source: sourceOf(breach.where),
   details: [["At", placeOf(breach)]],
   ...pages.get(breach.chart ?? claim.id),

@@ -16,7 +16,7 @@ import { WatchReader } from "#properties/harness/judge/read/formats/watch.ts"
 
 export const newFacts = (): Facts => ({
   flags: {}, hasTimes: true, hasVersions: true, sources: new Set(), notes: [], streams: [], accounts: [],
-  shortfalls: [], partial: new Set()
+  shortfalls: [], partial: new Set(), agents: new Map()
 })
 
 export interface Options {

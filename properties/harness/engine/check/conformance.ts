@@ -34,6 +34,8 @@ export interface Disagreement {
   /** The overdue obligation, and the event that started it. */
   readonly obligation?: { readonly entity: string; readonly since_ms: number; readonly actor: string;
     readonly seq: number }
+  /** What the guards that rejected the event require. */
+  readonly reason?: string | undefined
   /** One sentence on what the chart allowed and what happened. */
   readonly message: string
 }
@@ -230,13 +232,14 @@ export class Conformance {
     const envelope = { seq: line.seq, at_ms: line.at_ms, clock_ms, actor: line.actor, entity: line.entity }
     const state = show(configuration.value)
     const names = [...new Set(guards)]
-    const what = guards.length === 0
+    const reason = guards.length === 0 ? undefined : reasonOf(checker.name, guards, context, { ...envelope, ...event })
+    const what = reason === undefined
       ? `has no transition for ${event.type} in state ${state}; it accepts ${
         checker.chart.allowed(configuration).join(", ") || "no event"}`
       : `rejects ${event.type} in state ${state} (${names.length === 1 ? "guard" : "guards"} ${names.join(", ")}): ${
-        reasonOf(checker.name, guards, context, { ...envelope, ...event })}`
-    return this.#disagreement(line, checker, instance, "refused", configuration,
-      what + describeContextAndEvent(context, event, clock_ms))
+        reason}`
+    return { reason, ...this.#disagreement(line, checker, instance, "refused", configuration,
+      what + describeContextAndEvent(context, event, clock_ms)) }
   }
 
   #disagreement(line: Line, checker: ChartChecker, instance: Instance, why: Disagreement["why"], before: Configuration,

@@ -31,6 +31,7 @@ import { ReachedTargets } from "#properties/framework/specification/targets.ts"
 import {
   type Cause, notModelled, type UnmodelledFields
 } from "#properties/harness/engine/check/unmodelled-fields.ts"
+import { WaivedConditions } from "#properties/framework/specification/waived-conditions.ts"
 
 export type { Reporting }
 
@@ -51,16 +52,21 @@ export class Monitors {
   readonly #polls = new Polls()
   readonly #keepsGoing: boolean
   readonly #isReplacement: boolean
+  readonly #exempting: WaivedConditions | undefined
 
   /** `isReplacement`: the properties are those of a replaced component, so none is left out for its absence. */
   constructor(
     properties: ReadonlyArray<Property>, limits?: Readonly<Limits>,
-    { isReplacement = false, keepsGoing = false, reportsAtOnce = false }: Reporting & { isReplacement?: boolean } = {}
+    { isReplacement = false, keepsGoing = false, reportsAtOnce = false, reportsWaived = false, waived = [] }:
+      Reporting & { isReplacement?: boolean } = {}
   ) {
     this.#isReplacement = isReplacement
     this.#keepsGoing = keepsGoing
     this.#history = new History(limits)
     this.targets = this.#history.part(ReachedTargets).at_ms
+    const conditions = this.#history.part(WaivedConditions)
+    conditions.ids = new Set(waived)
+    this.#exempting = reportsWaived ? undefined : conditions
     this.#all = properties.map((property, index) => this.#make(property, index))
     this.#findings = new Findings(this.#history, this.released)
     this.#obligations = new Obligations(this.#all, this.#history, this.#findings, { keepsGoing, reportsAtOnce })
@@ -189,8 +195,10 @@ export class Monitors {
     for (const reported of [result, ...others]) {
       const violation = this.#findings.completed(monitor.property, reported, line)
       const exemption = this.#findings.exemptionOf(monitor, violation, line)
-      if (exemption === undefined) return violation
-      countExemption(monitor, exemption)
+      const exemptions = exemption !== undefined ? [exemption]
+        : this.#exempting?.exemptionsOf(monitor.property.id, violation.mismatches) ?? []
+      if (exemptions.length === 0) return violation
+      for (const counted of exemptions) countExemption(monitor, counted)
     }
     return undefined
   }

@@ -21,6 +21,10 @@ export interface Reporting {
   readonly keepsGoing?: boolean
   /** Work on a running clock is reported when it is overdue, without waiting to see whether it is done late. */
   readonly reportsAtOnce?: boolean
+  /** The waived conditions, as PROPERTY/CONDITION. A write that fails no other one is exempt. */
+  readonly waived?: ReadonlyArray<string> | undefined
+  /** Such a write is reported all the same, because the caller's waivers name objects. */
+  readonly reportsWaived?: boolean
 }
 
 export class Obligations {
@@ -132,7 +136,7 @@ export class Obligations {
     const { by, ended, entity, field, mismatches, seq, since_ms } = obligation
     const actor = by === undefined ? undefined : (this.#history.able.actor(by) ?? by)
     const objects = refsOf(obligation.objects ?? [subjectInText(this.#history.now, property, entity)])
-    const found = overdueMessage(obligation, now_ms, healed_ms)
+    const found = overdueMessage(obligation, now_ms, healed_ms, this.#history)
     return {
       ...brokenOf("liveness", property, { found, actor, field, mismatches, objects }, now_ms),
       obligation: {

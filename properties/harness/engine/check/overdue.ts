@@ -1,4 +1,5 @@
 /** Describes an obligation that has missed its deadline. */
+import { momentText, type Timeline } from "#properties/framework/moment-text.ts"
 import type { Obligation } from "#properties/framework/property.ts"
 
 /**
@@ -16,11 +17,16 @@ const outcomeOf = ({ ended, since_ms }: Obligation, now_ms: number): string => {
 }
 
 /** `healed_ms` is when the faults ended. */
-export const overdueMessage = (obligation: Obligation, now_ms: number, healed_ms: number): string => {
+export const overdueMessage = (
+  obligation: Obligation,
+  now_ms: number,
+  healed_ms: number,
+  timeline: Timeline
+): string => {
   const { detail, entity, running_ms, since_ms, within_ms } = obligation
-  const subject = `${entity}: ${detail ? `${detail}; ` : ""}pending since ${seconds(since_ms)}`
+  const subject = `${entity}: ${detail ? `${detail}; ` : ""}pending since ${momentText(since_ms, timeline)}`
   if (running_ms !== undefined)
     return `${subject} with a deadline of ${seconds(within_ms)}; ${outcomeOf(obligation, now_ms)}`
-  const from = since_ms >= healed_ms ? "later" : `after the faults were healed at ${seconds(healed_ms)}`
+  const from = since_ms >= healed_ms ? "later" : `after the faults were healed at ${momentText(healed_ms, timeline)}`
   return `${subject}; the deadline was ${seconds(within_ms)} ${from}`
 }

@@ -190,6 +190,8 @@ export const RunInput = Schema.Struct({
    * fail for several objects.
    */
   isSuite: Schema.optionalKey(Schema.Boolean),
+  /** The conditions that --waive names, as PROPERTY/CONDITION. */
+  waived: Schema.optionalKey(Schema.Array(Schema.String)),
   /** A user's application and the steps that are played on it. The safety phase ends with the last step. */
   script: Schema.optionalKey(Script),
   /** What clients sent to `plimsoll serve`, in order. Such a run goes on after a violation. */

@@ -55,6 +55,16 @@ const Finding = Schema.Struct({
   actor: optional(text("The responsible process")),
   field: optional(text("The path of the field concerned")),
   mismatches: optional(Schema.Array(Mismatch)),
+  causes: optional(
+    Schema.Array(
+      Schema.Struct({
+        name: text("With --without: a condition or work by which the property was violated, and its field"),
+        count: Schema.Int.annotate({ description: "The number of cases and runs" }),
+        example: text("One of them in words; the wording may change")
+      })
+    )
+  ),
+  cause: optional(text("With judge: equal for the property's violations that have the same cause")),
   expected: Schema.String,
   found: Schema.String,
   message: text("The violation in words; the wording may change"),

@@ -1,7 +1,7 @@
 /** The reporter for a pull request's comment or a job's summary. Users' text stands in code spans and blocks only. */
 import { violationHeadings } from "#properties/harness/engine/check/violation.ts"
 import { type Concluded, type Finding, sourceText } from "#properties/harness/engine/report/report.ts"
-import { summaryRows } from "#properties/harness/engine/report/summary.ts"
+import { shownViolations, summaryRows } from "#properties/harness/engine/report/summary.ts"
 import { escapeControls, plural, row, verdictWords } from "#properties/harness/engine/report/terminal.ts"
 import { plainFindingText } from "#properties/harness/engine/report/text.ts"
 import type { Resilience, ResilienceCell } from "#traces/page-data/campaign.ts"
@@ -63,7 +63,7 @@ const resilienceSection = ({ columns, notes, rows }: Resilience): string => {
 
 export const markdownOf = (concluded: Concluded): string => {
   const { command, conclusion, report } = concluded
-  const violations = report.findings.filter(({ waiver }) => waiver === undefined)
+  const violations = shownViolations(report, false)
   const sections = [
     `## Plimsoll: ${verdictWords[conclusion.verdict]}`,
     codeSpan(conclusion.sentence),

@@ -48,6 +48,14 @@ export interface Confirmation {
   readonly log?: string | undefined
 }
 
+/** A condition or a kind of work, with the field concerned, by which a property was violated. */
+export interface CountedCause {
+  readonly name: string
+  /** The number of cases and runs. */
+  readonly count: number
+  readonly example: string
+}
+
 /** One violation. */
 export interface Finding {
   /** The id of the property or chart. */
@@ -59,6 +67,10 @@ export interface Finding {
   readonly actor?: string | undefined
   readonly field?: string | undefined
   readonly mismatches?: Broken["mismatches"] | undefined
+  /** For a finding that stands for all violations of its property. */
+  readonly causes?: ReadonlyArray<CountedCause> | undefined
+  /** For one of many findings of its property. The text shows only the first of those that are equal in this. */
+  readonly cause?: string | undefined
   readonly expected: string
   readonly found: string
   /** The violation in words, for people. */

@@ -148,3 +148,16 @@ export const findingRows = ({ chain = [], confirmation, details, field, source }
     ...details
   ]
 }
+
+/** The violations without a waiver. The first of each cause stands for the others, unless `isVerbose`. */
+export const shownViolations = ({ findings }: Report, isVerbose: boolean): ReadonlyArray<Finding> => {
+  const violations = findings.filter(({ waiver }) => waiver === undefined)
+  if (isVerbose) return violations
+  const keyOf = (finding: Finding): unknown =>
+    finding.cause === undefined ? finding : `${finding.property} ${finding.cause}`
+  return Array.from(groupBy(violations, keyOf).values(), ([first, ...others]) => {
+    if (others.length === 0) return first!
+    const text = `${count(others.length + 1)} violations have this cause (--verbose lists all)`
+    return { ...first!, details: [...first!.details, ["Count", text]] }
+  })
+}

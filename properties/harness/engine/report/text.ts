@@ -2,7 +2,7 @@
 import { groupBy } from "#properties/framework/group-by.ts"
 import { commandText } from "#properties/harness/engine/report/command-text.ts"
 import { type Concluded, type Finding, listed, optionalRow } from "#properties/harness/engine/report/report.ts"
-import { findingRows, limited, summaryRows } from "#properties/harness/engine/report/summary.ts"
+import { findingRows, limited, shownViolations, summaryRows } from "#properties/harness/engine/report/summary.ts"
 import { row, uncoloured, verdictLine } from "#properties/harness/engine/report/terminal.ts"
 import { violationText } from "#properties/harness/engine/report/violation.ts"
 import { resilienceText } from "#properties/harness/engine/report/resilience-text.ts"
@@ -39,7 +39,7 @@ export const textOf = (
   index?: string
 ): string => {
   const { conclusion, report } = concluded
-  const violations = report.findings.filter(({ waiver }) => waiver === undefined)
+  const violations = shownViolations(report, isVerbose)
   const sections: Array<string> = []
   for (const findings of groupBy(violations, ({ property }) => property).values()) {
     const texts = findings.map((finding, i) =>

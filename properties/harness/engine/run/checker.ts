@@ -9,6 +9,7 @@ import { type Broken, chartViolation, textOf } from "#properties/harness/engine/
 import type { Judge, Options } from "#properties/harness/engine/run/options.ts"
 import { type Cause, causeText, notModelledId } from "#properties/harness/engine/check/unmodelled-fields.ts"
 import type { Accepted } from "#model/events/steps.ts"
+import { causeOf } from "#properties/harness/engine/check/causes.ts"
 
 /** The most events in a batch. It affects only how far a run goes on after a violation. */
 export const batch = 2_000 // ASSUMED: 4 % faster than 500; more gains little.
@@ -97,10 +98,11 @@ export class Checker {
     for (const one of this.replacements.flatMap((replacement) => replacement.onEvent(lines))) this.add(one)
   }
 
-  /** Keeps the first violation of each property; if the monitors keep going, in each namespace. */
+  /** Keeps the first violation of each property; if the monitors keep going, of each cause in each namespace. */
   add(broken: Broken): void {
     const subject = this.#isBySubject ? broken.objects[0] : undefined
-    const key = `${broken.kind} ${broken.id} ${subject?.namespace || subject?.name}`
+    const cause = this.#isBySubject ? causeOf(broken) : ""
+    const key = `${broken.kind} ${broken.id} ${subject?.namespace || subject?.name} ${cause}`
     if (this.#found.has(key) || this.#awaited.excuses(broken)) return
     this.#found.set(key, this.core_ms === undefined ? broken : { ...broken, core_ms: this.core_ms })
   }

@@ -15,6 +15,7 @@ import { beginsPanic } from "#properties/harness/external/server/log-excerpt.ts"
 import { Supervisor, type SupervisorOptions } from "#properties/harness/external/server/supervisor.ts"
 import { concernsControl } from "#properties/framework/faults.ts"
 import type { Backend } from "#impl/http/backend.ts"
+import { CpuWaits, waitsOf } from "#properties/harness/external/server/cpu-waits.ts"
 
 const restartDelay_ms = 1_000 // ASSUMED
 const stopped = "SIGSTOP"
@@ -65,6 +66,7 @@ export class ComponentProcess {
   readonly backend: Backend
   requests = 0
   readonly blocks = new BlockReader()
+  readonly cpuWaits = new CpuWaits()
   readonly #state: RelayState
   readonly #options: ProcessOptions
   readonly #supervisor: Supervisor
@@ -121,6 +123,11 @@ export class ComponentProcess {
   async readBlocks(): Promise<void> {
     if (this.#isPaused) return
     this.blocks.add(await this.#supervisor.coverage(), this.#options.cluster.elapsed_ms)
+  }
+
+  sampleCpuWaits(): void {
+    const { pid } = this.#supervisor
+    if (pid !== undefined) this.cpuWaits.add(this.#options.cluster.elapsed_ms, waitsOf(pid))
   }
 
   /** The error for a process that has sent no request. */

@@ -23,6 +23,7 @@ import {
   type StartOptions
 } from "#properties/harness/external/server/real-components.ts"
 import type { SessionFiles } from "#properties/harness/external/server/session-files.ts"
+import { sampleEvery_ms } from "#properties/harness/external/server/cpu-waits.ts"
 
 export interface ComponentOptions extends Commands, Pick<StartOptions, "onOutput"> {
   /** On virtual time, how long a process may compute or block at a stretch. */
@@ -45,6 +46,8 @@ export interface Played extends Finished {
   /** The caller writes the trace's header. */
   readonly files: SessionFiles | undefined
   readonly requests: number
+  /** In real time: see `CpuWaits`. */
+  readonly starved_ms?: ReadonlyArray<number>
   /** For each command, when it first ran its blocks. */
   readonly readings: ReadonlyArray<ReadonlyArray<Reading>>
 }
@@ -103,6 +106,9 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
     yield* Effect.addFinalizer(() => Effect.sync(() => cluster.close()))
     yield* components.open({ ...options, cluster, endpoints, onFailure })
     const { processes } = components
+    const clients = processes.filter((each) => each instanceof ComponentProcess)
+    const sampler = setInterval(() => clients.forEach((client) => client.sampleCpuWaits()), sampleEvery_ms)
+    yield* Effect.addFinalizer(() => Effect.sync(() => clearInterval(sampler)))
 
     const counting = processes.filter((_, index) => readsBlocks[index] === true)
     const nextReading_ms = (): number => {
@@ -126,12 +132,19 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
       if (signal.aborted || interrupted.aborted) return
       if (failure !== undefined) throw failure
       // A run on virtual time may be a shrunk one, which ends before any process has started.
-      const silent = processes.filter((each) => each instanceof ComponentProcess).find(({ requests }) => requests === 0)
+      const silent = clients.find(({ requests }) => requests === 0)
       // A busy host may have left it no time. Such a run is inconclusive.
       const hadTime = cluster.stalled_ms < cluster.elapsed_ms * stalledShare_max
       if (silent !== undefined && simulation === undefined && hadTime) throw silent.silence()
     }
     yield* abortable((interrupted) => follow(interrupted).finally(() => simulation?.clock.stop()))
     const finished = yield* Effect.promise(() => cluster.finish())
-    return { ...finished, files, requests: cluster.requests, readings: processes.map(({ blocks }) => blocks.readings) }
+    const starved_ms = clients.flatMap(({ cpuWaits }) => cpuWaits.starved_ms)
+    return {
+      ...finished,
+      files,
+      starved_ms,
+      requests: cluster.requests,
+      readings: processes.map(({ blocks }) => blocks.readings)
+    }
   }).pipe(Effect.scoped)

@@ -46,6 +46,8 @@ const tracedLines_max = 20_000
 const tracedCharacters_max = 2_000
 
 interface Launched {
+  /** Present in real time. */
+  readonly pid?: number | undefined
   readonly setPaused: (isPaused: boolean) => void
   /** Present on virtual time. Call it inside `clock.onHost`. */
   readonly coverage?: () => Promise<Uint8Array | undefined>
@@ -69,6 +71,10 @@ export class Supervisor {
 
   get isRunning(): boolean {
     return this.#current !== undefined
+  }
+
+  get pid(): number | undefined {
+    return this.#current?.launched?.pid
   }
 
   get #named(): { readonly relay?: Relay } {
@@ -131,7 +137,10 @@ export class Supervisor {
         isGroup: true
       }).pipe(
         Effect.tap((child) => Effect.forkScoped(this.#follow(child), { startImmediately: true })),
-        Effect.map((child) => ({ setPaused: (isPaused) => child.signal(isPaused ? "SIGSTOP" : "SIGCONT") }))
+        Effect.map((child) => ({
+          pid: child.process.pid,
+          setPaused: (isPaused) => child.signal(isPaused ? "SIGSTOP" : "SIGCONT")
+        }))
       )
     }
     const onLine = (text: string): void => this.#onLine(text)

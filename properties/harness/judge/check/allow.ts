@@ -4,12 +4,17 @@ import { recordsIn } from "#properties/harness/engine/files/records.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 import { watchOrder } from "#properties/harness/judge/read/streams.ts"
 import { storedId } from "#properties/harness/engine/check/stored-id.ts"
+import { whyNoCondition } from "#properties/harness/engine/check/causes.ts"
+import type { Property } from "#properties/framework/property.ts"
+import type { Breach } from "#properties/harness/judge/check/verdict.ts"
 
 export interface Allowance {
   /** The id of a property or chart. */
   readonly property: string
   /** "pods shop/web-1", or "shop/web-1" for any resource. `*` matches any text. */
   readonly object: string
+  /** With it, the entry accepts only this condition of the property. */
+  readonly condition?: string
   readonly reason: string
   /** "FILE:LINE" of the entry. */
   readonly where: string
@@ -18,7 +23,9 @@ export interface Allowance {
 const fields = ["property", "object", "reason"] as const
 
 /** Reads a YAML or JSON list of entries. `ids` are those of all properties and charts. Throws BadInput. */
-export const readAllowances = (file: string, ids: ReadonlySet<string>): ReadonlyArray<Allowance> =>
+export const readAllowances = (
+  file: string, ids: ReadonlySet<string>, properties: ReadonlyArray<Property>
+): ReadonlyArray<Allowance> =>
   recordsIn(readText(file), file).map(({ line, value }) => {
     const where = `${file}:${line}`
     const entry = value as Readonly<Record<string, unknown>>
@@ -29,6 +36,12 @@ export const readAllowances = (file: string, ids: ReadonlySet<string>): Readonly
         "{property: pod.pod, object: pods shop/web-1, reason: known defect}" })
     }) as [string, string, string]
     const property = ids.has(rawId) ? rawId : rawId === watchOrder.name ? watchOrder.id : storedId({ property: rawId })
+    if (entry["condition"] !== undefined) {
+      const condition = String(entry["condition"])
+      const problem = whyNoCondition(properties, property, condition)
+      if (problem !== undefined) throw new BadInput({ message: `${where}: ${problem}` })
+      return { property, condition, object, reason, where }
+    }
     if (ids.has(property)) return { property, object, reason, where }
     throw new BadInput({
       message: `${where}: no property or statechart has the id "${rawId}"; judge --verbose lists them`
@@ -52,3 +65,14 @@ const isMatch = (pattern: string, text: string): boolean => {
 export const allows = (allowance: Allowance, id: string, object: string | undefined): boolean =>
   allowance.property === id && (object === undefined ? allowance.object === "*"
     : isMatch(allowance.object, allowance.object.includes(" ") ? object : object.slice(object.indexOf(" ") + 1)))
+
+/** The entries that together accept the violation. None if one of its conditions is left. */
+export const allowancesFor = (
+  allowances: ReadonlyArray<Allowance>, id: string, { mismatches = [], object }: Breach
+): ReadonlyArray<Allowance> => {
+  const ofObject = allowances.filter((allowance) => allows(allowance, id, object))
+  const whole = ofObject.filter(({ condition }) => condition === undefined)
+  if (whole.length > 0) return whole
+  const byCondition = mismatches.map((mismatch) => ofObject.filter(({ condition }) => condition === mismatch.condition))
+  return byCondition.every(({ length }) => length > 0) ? byCondition.flat() : []
+}

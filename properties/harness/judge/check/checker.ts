@@ -15,7 +15,8 @@ import type { CaseCounts } from "#properties/harness/engine/check/cases.ts"
 import { Replacement } from "#properties/harness/engine/check/replacement.ts"
 import { replacedIn, type RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { UncheckedWrites } from "#properties/harness/judge/check/unchecked-writes.ts"
-import { withCompleteObjects } from "#properties/harness/judge/read/zero-values.ts"
+import { IncompleteObjects } from "#properties/harness/judge/check/incomplete-objects.ts"
+import { conditionId } from "#properties/framework/specification/waived-conditions.ts"
 import { externalOnly, isCheckable, propertiesOf } from "#properties/replaced.ts"
 import { isSource, type Need, needsOf, sourceOf } from "#properties/framework/required-events.ts"
 import { isChange } from "#properties/framework/history.ts"
@@ -36,6 +37,7 @@ import { type Broken, chartViolation, conformsTo } from "#properties/harness/eng
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { FieldDoubts } from "#properties/harness/judge/check/field-doubts.ts"
+import { RecordedWriters } from "#properties/harness/judge/check/recorded-writers.ts"
 
 /** The cluster is quiescent if nothing but Leases, heartbeats and Events is written for this long. */
 const rest_ms = 1_000 // ASSUMED: a sync and its write take milliseconds; in 26 recordings all was done by then.
@@ -58,6 +60,10 @@ export interface Options {
   readonly allowances?: ReadonlyArray<Allowance>
   /** False for a time at which the input has changes but no requests. */
   readonly hasRequestsAt?: (at_ms: number) => boolean
+  /** See `Facts.agents`. */
+  readonly agents?: ReadonlyMap<number, string>
+  /** True if the objects are as the server sent them. Those of other inputs may have been shortened. */
+  readonly isVerbatim?: boolean
   readonly onBatch?: () => void
 }
 
@@ -127,10 +133,13 @@ export class ExternalChecker implements Sink {
   readonly gaps: Array<{ readonly at_ms: number; readonly why: string }> = []
   readonly #undecided: Array<{ readonly checked: PropertyCheck; readonly text: string }> = []
   readonly #uncheckedWrites: UncheckedWrites
+  readonly #incomplete: IncompleteObjects
+  readonly writers = new RecordedWriters()
   readonly fieldDoubts: FieldDoubts
 
   constructor(options: Options) {
     this.#options = options
+    this.#incomplete = new IncompleteObjects(options.isVerbatim === true)
     this.fieldDoubts = new FieldDoubts(options.allowances)
     this.#uncheckedWrites = new UncheckedWrites(options.properties.filter((property) => shouldRun(property, options)))
     this.#checked = options.properties.filter((property) => shouldRun(property, options))
@@ -140,10 +149,12 @@ export class ExternalChecker implements Sink {
   }
 
   begin(at_ms: number, resources?: ReadonlySet<string>): void {
-    const { charts, limits } = this.#options
+    const { allowances = [], charts, limits } = this.#options
+    const waived = allowances.flatMap(({ condition, property }) => condition ? conditionId(property, condition) : [])
     const given = limits?.()
     this.#conformance = new Conformance({ charts, ...(given === undefined ? {} : { limits: chartLimits(given) }) })
-    this.#monitors = new Monitors(this.#checked.map(({ property }) => property), given, { keepsGoing: true })
+    this.#monitors = new Monitors(this.#checked.map(({ property }) => property), given,
+      { keepsGoing: true, reportsWaived: true, waived })
     this.#hasMalformed = false
     this.disturbed(at_ms)
     this.#quiescentSince_ms = at_ms
@@ -165,7 +176,8 @@ export class ExternalChecker implements Sink {
     else if (isViolated) return
     const replaced = replacedIn(input.topology)
     this.#replacements = replaced.map((component) =>
-      new Replacement(component, this.#options.properties, [], { reportsAtOnce: reportsAtOnce(input) }))
+      new Replacement(component, this.#options.properties, [],
+        { reportsAtOnce: reportsAtOnce(input), waived: input.waived }))
     const more = [...new Set(replaced.flatMap((component) => propertiesOf(component)))]
       .filter((property) => isCheckable(property) && externalOnly.includes(property))
     this.#checked = [...this.#checked, ...more.map((property) => checkOf(property, this.#options))]
@@ -218,16 +230,31 @@ export class ExternalChecker implements Sink {
   }
 
   line(given: Line, where: string): void {
-    const line = this.#options.isOwn === true ? given : withCompleteObjects(given)
+    const complete = this.#options.isOwn === true ? given : this.#incomplete.complete(given, where)
+    const line = this.#hasServersObjects ? this.writers.named(complete, this.#options.agents) : complete
+    const isUnusable = this.#noteIncomplete(line)
     this.#runLiveness?.onEvent(line)
     knownSecrets.onEvent(line)
     this.#uncheckedWrites.onEvent(line)
     this.lines++
     this.#last = line
-    this.#step(line, where)
+    if (isUnusable) this.#quiescentSince_ms = line.at_ms
+    else this.#step(line, where)
     this.#lines.push(this.#withState(line))
     this.#wheres.push(where)
     if (this.#lines.length >= batchSize) this.#flushBatch()
+  }
+
+  /** The objects of a trace may be minimal. Those of any other input come from an API server. */
+  get #hasServersObjects(): boolean {
+    return this.#options.possibleSources !== undefined
+  }
+  /** Returns true for a server's object that lacks a field which the rules need. */
+  #noteIncomplete({ entity, event }: Line): boolean {
+    this.#hasMalformed ||= this.#incomplete.hasMissingField
+    if (!isChange(event) || !this.#incomplete.uids.has(entity)) return false
+    if (this.#hasServersObjects) this.incomplete(event.resource)
+    return this.#hasServersObjects
   }
 
   /** An external trace may omit the states; the charts supply them. No property reads the states of a recording. */
@@ -266,7 +293,9 @@ export class ExternalChecker implements Sink {
     if (this.#options.isOwn !== true) fields.onEvent(line)
     const cause = fields.causeOf({ ...broken, isLiveness: false, since_ms: line.at_ms }, store)
     if (cause !== undefined) return this.fieldDoubts.add(cause)
-    const breach = this.#breachOf(broken, where)
+    const { stateBefore, why } = disagreement
+    const rejection = `${line.event.type} in ${JSON.stringify(stateBefore)}: ${disagreement.reason ?? why}`
+    const breach = { ...this.#breachOf(broken, where), rejection }
     const findings = this.#charts.get(chart)
     if (findings !== undefined) findings.add(breach, subjectOf(breach, disagreement))
     else if (!this.unknownCharts.has(chart)) this.unknownCharts.set(chart, { ...breach, chart })
@@ -282,7 +311,8 @@ export class ExternalChecker implements Sink {
         const checked = this.#active(broken)
         const isUnsupported = isChange(broken.line.event) && checked?.needs.includes("requests") === true &&
           this.#options.hasRequestsAt?.(broken.at_ms) === false
-        if (!isUnsupported) checked?.findings.add(breach, subjectOf(breach, broken.line))
+        if (isUnsupported || checked === undefined || this.writers.isUnattributed(broken)) continue
+        checked.findings.add(breach, subjectOf(breach, broken.line))
       }
     } catch (error) {
       if (!this.#hasMalformed) throw error
@@ -307,7 +337,8 @@ export class ExternalChecker implements Sink {
   }
 
   /** The property that the violation counts for, if any. */
-  #active({ exception, id, thrownBy }: Broken): PropertyCheck | undefined {
+  #active({ exception, id, objects, thrownBy }: Broken): PropertyCheck | undefined {
+    if (this.#hasServersObjects && objects.some(({ uid }) => this.#incomplete.uids.has(uid))) return undefined
     const checked = this.#activeWithId(thrownBy ?? id)
     if (thrownBy === undefined) return checked
     // An exception over a malformed object or timestamp is no fault of Plimsoll.
@@ -414,6 +445,7 @@ export class ExternalChecker implements Sink {
     return [...ofCharts, ...properties.flatMap((one) => this.#verdictOf(one, unmetBy(one)))]
       .map((one) => restriction === undefined || restriction.ids.has(one.id) ? one : { ...one, ...restriction.skip })
       .map((verdict) => this.fieldDoubts.applyTo(verdict))
+      .concat(this.#hasServersObjects ? this.#incomplete.verdict(this.#options.allowances) : [])
   }
   #verdictOf(property: Property, unmet: ReadonlyArray<Need>): ReadonlyArray<Verdict> {
     const { id, invariants, kind, name, says } = property
@@ -423,6 +455,10 @@ export class ExternalChecker implements Sink {
     if (unmet.length > 0) return [{ ...skipped, ...skipFor(unmet) }]
     if (checked === undefined) return [{ ...skipped, ...this.#leftOut.get(property) ?? simulatorOnly }]
     const { findings, isUndecided, lacked, wasActiveAtEnd } = checked
+    const field = this.#hasServersObjects ? this.#incomplete.lacking.get(lacked ?? "") : undefined
+    if (findings.isEmpty && field !== undefined) {
+      return [{ ...skipped, ...skipFor([lacked!]), reason: `some ${lacked} lack ${field}` }]
+    }
     if (findings.isEmpty && isUndecided) {
       return [{ ...skipped, lacks: "a decision", reason: "the check was inconclusive" }]
     }

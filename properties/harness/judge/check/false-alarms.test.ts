@@ -12,9 +12,20 @@ afterAll(() => rmSync(folder, { recursive: true }))
 let files = 0
 const at = (seconds) => new Date(Date.UTC(2026, 2, 2, 10) + 1_000 * seconds).toISOString().replace(".000", "")
 
+/** What an API server would have set in a spec. */
+const storage = { accessModes: ["ReadWriteOnce"], volumeMode: "Filesystem" }
+const defaults = {
+  deployments: { progressDeadlineSeconds: 2 ** 31 - 1, revisionHistoryLimit: 10 },
+  jobs: { completionMode: "NonIndexed", suspend: false },
+  statefulsets: { podManagementPolicy: "OrderedReady", updateStrategy: { type: "RollingUpdate" } },
+  persistentvolumes: { ...storage, capacity: { storage: "1Gi" }, persistentVolumeReclaimPolicy: "Retain" },
+  persistentvolumeclaims: { ...storage, resources: { requests: { storage: "1Gi" } } }
+}
+
 /** `lists`: the objects at second 0; `changes`: [second, type, resource, object]. */
 const judged = (lists, changes, end_s, options = {}) => {
-  const stored = (resource, object, revision) => {
+  const stored = (resource, given, revision) => {
+    const object = defaults[resource] ? { ...given, spec: { ...defaults[resource], ...given.spec } } : given
     const kind = kindOf(resource)
     const { name } = object.metadata
     return { apiVersion: apiVersionOf(kind), kind: kind.kind, ...object, metadata: { uid: `uid-${name}`,
@@ -84,12 +95,15 @@ describe("at the end of a recording", () => {
 
   it("a ReplicaSet may lack pods that are rejected", async () => {
     const failure = { type: "ReplicaFailure", status: "True", reason: "FailedCreate" }
-    const check = (status, pods = []) => {
+    const check = (status, pods = [], end_s = 20) => {
       const set = edited(replicaSet, { status: { ...counts(0), ...status } })
-      return violated({ nodes: [node], pods, replicasets: [set] }, [[1, "MODIFIED", "replicasets", touched(set)]], 20)
+      return violated({ nodes: [node], pods, replicasets: [set] }, [[1, "MODIFIED", "replicasets", touched(set)]],
+        end_s)
     }
     expect(await check({})).toEqual(["replica-set.converges", "cluster.workloads-converge"])
     expect(await check({ conditions: [failure] })).toEqual([])
+    expect(await check({ conditions: [failure] }, [], 600)).toEqual([])
+    expect(await check({}, [], 600)).toContain("replica-set.converges-promptly")
     // Namespaces are not recorded, and every pod of this one is terminating.
     expect(await check({}, [deleted(pod("other"), 0)])).toEqual([])
   })

@@ -1,6 +1,7 @@
-/** Collects the violations of one property or chart: the first one for each object. */
-import { type Allowance, allows } from "#properties/harness/judge/check/allow.ts"
+/** Collects the violations of one property or chart: the first one for each object and cause. */
+import { type Allowance, allowancesFor } from "#properties/harness/judge/check/allow.ts"
 import type { AllowedBreach, Breach, Verdict } from "#properties/harness/judge/check/verdict.ts"
+import { causeOf } from "#properties/harness/engine/check/causes.ts"
 
 export class Findings {
   readonly #id: string
@@ -21,15 +22,15 @@ export class Findings {
   }
 
   /**
-   * Returns whether --allow accepts the violation. A later violation with the same `subject` is not counted: it often
-   * follows from the first. A failure of Plimsoll counts once and cannot be allowed.
+   * Returns whether --allow accepts the violation. A later violation with the same `subject` and cause is not counted:
+   * it often follows from the first. A failure of Plimsoll counts once and cannot be allowed.
    */
   add(breach: Breach, subject = breach.object): boolean {
     const isCrash = breach.kind === "crash"
-    const allowance = isCrash ? undefined : this.#allowances.find((one) => allows(one, this.#id, breach.object))
-    const key = isCrash ? "crash" : subject
-    if (key === undefined || !this.#subjects.has(key)) {
-      if (key !== undefined) this.#subjects.add(key)
+    const [allowance] = isCrash ? [] : allowancesFor(this.#allowances, this.#id, breach)
+    const key = isCrash ? "crash" : `${subject} ${causeOf(breach)} ${allowance?.where}`
+    if ((subject === undefined && !isCrash) || !this.#subjects.has(key)) {
+      this.#subjects.add(key)
       if (allowance === undefined) this.#violations.push(breach)
       else this.#allowed.push({ ...breach, reason: allowance.reason })
     }

@@ -24,6 +24,8 @@ export interface Breach
   readonly obligation?: Owed
   /** The name of a chart that the model does not have. */
   readonly chart?: string
+  /** For a statechart: the event, the state, and the condition that has rejected the event. */
+  readonly rejection?: string
   readonly message: string
 }
 export interface AllowedBreach extends Breach {

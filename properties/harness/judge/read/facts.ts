@@ -23,6 +23,8 @@ export interface Facts {
   audited?: readonly [from_ms: number, to_ms: number]
   /** Sources besides committed objects. */
   readonly sources: Set<string>
+  /** By revision: the user agents of the latest writes in audit logs. */
+  readonly agents: Map<number, string>
   /** Sentences for the user. */
   readonly notes: Array<string>
   /** One for each recording. */

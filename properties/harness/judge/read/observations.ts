@@ -91,8 +91,8 @@ export const atRevision = (object: ForeignObject, revision: number): ForeignObje
 
 /** True of an object that an API server has stored: it has a name, a uid and a numeric resourceVersion. */
 export const isStored = (value: any): value is ForeignObject => {
-  const { name, namespace = "", resourceVersion, uid } = value?.metadata ?? {}
-  return typeof name === "string" && typeof namespace === "string" && typeof uid === "string" &&
+  const { name, namespace, resourceVersion, uid } = value?.metadata ?? {}
+  return typeof name === "string" && typeof (namespace ?? "") === "string" && typeof uid === "string" &&
     (typeof resourceVersion === "number" || typeof resourceVersion === "string") && Number(resourceVersion) > 0 &&
     Number.isFinite(Number(resourceVersion))
 }

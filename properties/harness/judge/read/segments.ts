@@ -35,7 +35,7 @@ interface LocatedObject {
 
 /** "/registry/pods/default/web-1". */
 const keyOf = (resource: string, { metadata: { name, namespace } }: ForeignObject): string =>
-  `/registry/${resource}/${namespace === undefined ? "" : `${namespace}/`}${name}`
+  `/registry/${resource}/${namespace ? `${namespace}/` : ""}${name}`
 
 const createdAt = ({ metadata }: ForeignObject): string =>
   (metadata as { readonly creationTimestamp?: string | null }).creationTimestamp ?? ""

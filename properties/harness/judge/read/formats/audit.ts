@@ -11,6 +11,8 @@ import {
 } from "#properties/harness/judge/read/observations.ts"
 import type { Facts } from "#properties/harness/judge/read/facts.ts"
 
+const agents_min = 50_000 // ASSUMED: more writes than are read ahead of the checks.
+
 /** No property reads the requests for these resources, and they are most of a log. */
 const ignoredResources: ReadonlySet<string> = new Set(["leases", "events"])
 /** A revision in the log that is older than this no longer places a request among a recording's changes. */
@@ -56,6 +58,7 @@ export class AuditReader {
         : [...observations,
           ...this.#markRequestsIncomplete(write, "the log does not show which pods were deleted by force")]
     }
+    this.#noteAgent(write)
     if (write.outcome !== "rejected" && this.#changes !== undefined) {
       const observations = this.#changes.response(write)
       this.#revision = this.#changes.revision
@@ -75,6 +78,15 @@ export class AuditReader {
 
   end(): void {
     this.#changes?.end()
+  }
+
+  /** A write that changes nothing returns the revision of an earlier one. */
+  #noteAgent({ agent, outcome, resource, response, verb }: Write): void {
+    const { agents } = this.#facts
+    if (outcome !== "done" || resource === "events" || verb === "delete" || !isStored(response)) return
+    if (!agents.has(revisionOf(response))) agents.set(revisionOf(response), agent)
+    if (agents.size < 2 * agents_min) return
+    for (const revision of [...agents.keys()].slice(0, agents_min)) agents.delete(revision)
   }
 
   #markRequestsIncomplete({ at_ms, where }: Pick<Write, "at_ms" | "where">, why: string): ReadonlyArray<Observation> {
