@@ -108,7 +108,18 @@ it("a violation is shrunk, and its trace repeats with the process and without it
 it("a waiver accepts its condition and no other, and the page shows it as not met", async () => {
   const id = "scheduler.bound-node-feasible"
   const waiving = (condition: string, ...words: Array<string>) =>
-    check("waived", "--only", id, "--waive", `${id}/${condition}`, "--shrink-seconds=0", ...words, "--", probe)
+    check(
+      "waived",
+      "--only",
+      id,
+      "--waive",
+      `${id}/${condition}`,
+      "--shrink-seconds=0",
+      "--jobs=1",
+      ...words,
+      "--",
+      probe
+    )
   expect(await waiving("nodeExists", "-f", saved)).toMatchObject({
     status: 1,
     report: {
