@@ -55,6 +55,13 @@ const sliceFollowsHealth: Property = leadsTo({
     "device.repaired": (_, { now }) => now.resourceslices.all()
   },
   by: ({ spec }) => `kubelet/${spec.nodeName}`,
+  unless: [
+    {
+      name: "driver-not-running",
+      reason: "The slice of a machine that is lost stays as it is.",
+      when: ({ spec }, { history }) => history.processes.get(`kubelet/${spec.nodeName}`)?.state === "over"
+    }
+  ],
   within_ms: sync_ms,
   detail: (slice, { history }) => mismatchOf(slice, history) ?? ""
 })
