@@ -16,7 +16,7 @@ type Fields = Readonly<Record<string, unknown>>
 
 const controllerManager = "kube-controller-manager"
 const components: ReadonlySet<string> = new Set([controllerManager, "kube-apiserver", "kube-scheduler", "kubelet"])
-/** Node agents, cloud controllers and CSI sidecars write these and the status of pods, under names of their own. */
+/** Node agents, cloud controllers and CSI sidecars write these under names of their own. */
 const ofAgents: ReadonlySet<string> = new Set(["leases", "nodes", "persistentvolumes", "volumeattachments"])
 
 const entriesOf = (object: ApiObject | undefined): ReadonlyArray<Entry> => {
@@ -78,7 +78,9 @@ export class RecordedWriters {
     }
     const isPodStatus =
       event.resource === "pods" && previous !== undefined && !equal(statusOf(object), statusOf(previous))
-    const mayBeComponent = !this.#hasUsualNames || components.has(name) || ofAgents.has(event.resource) || isPodStatus
+    // The guarantees about a pod's status hold whichever client writes it.
+    if (isPodStatus) return line
+    const mayBeComponent = !this.#hasUsualNames || components.has(name) || ofAgents.has(event.resource)
     if (mayBeComponent && !name.startsWith("kubectl")) return line
     return { ...line, event: { ...event, writer: externalWriter + name } }
   }
