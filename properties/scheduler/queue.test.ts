@@ -28,3 +28,17 @@ describe.each([
   it("counts again from the end of a pause", () => expect(liesAfterAPause(within_ms)).toBeUndefined())
   it("applies again after that", () => expect(liesAfterAPause(slow(within_ms) + 1)).toContain("scheduler/0"))
 })
+
+it("a scheduler may idle until it has listed the Namespaces, and no longer", () => {
+  const actor = "scheduler/0"
+  const poppedAt = (at_ms: number): string | undefined => broken(named(properties, "scheduler.no-idling"), [
+    [0, "world", { type: "run.started", workers: [] }],
+    [0, "machine/cp-0", { type: "process.started", process: actor }],
+    [0, actor, { type: "elector.acquired" }, "kube-scheduler"],
+    [0, actor, { type: "schedulerProcess.led" }],
+    [1, actor, { type: "schedulingQueue.added", priority: 0 }, "u", "active"],
+    [1, actor, { type: "reflector.listStarted", resource: "namespaces" }, "namespaces"],
+    [9_000, actor, { type: "reflector.listed", resource: "namespaces", resourceVersion: 1 }, "namespaces"],
+    [at_ms, actor, { type: "schedulingQueue.popped" }, "u", "inFlight"]])
+  expect([poppedAt(9_100), poppedAt(11_000)]).toEqual([undefined, expect.stringContaining("was idle")])
+})
