@@ -21,10 +21,10 @@ const components = globSync("{,controllers/}*.ts", { cwd: root })
 const ofObjects = new Set(["pod.pod", "api-server.object", "replica-set.replicaSet", "namespace.namespace",
   "node-ipam.node", "job.job", "deployment.deployment", "disruption.podDisruptionBudget",
   "endpoint-slice.endpointSlice", "resource-quota.resourceQuota", "persistent-volume.persistentVolume",
-  "persistent-volume.persistentVolumeClaim", "attach-detach.volumeAttachment"])
+  "persistent-volume.persistentVolumeClaim", "attach-detach.volumeAttachment", "resource-claim.resourceClaim"])
 const isRare = new Set(["persistent-volume.persistentVolume", "persistent-volume.persistentVolumeClaim",
   "attach-detach.volumeAttachment", "job.job", "deployment.deployment", "disruption.podDisruptionBudget",
-  "endpoint-slice.endpointSlice", "resource-quota.resourceQuota"])
+  "endpoint-slice.endpointSlice", "resource-quota.resourceQuota", "resource-claim.resourceClaim"])
 /** Charts of objects that no simulated run has. recorded.test.ts checks them on recordings. */
 const foreign = new Set(Object.keys(foreignCharts))
 /** Half of the events of these charts have a valid object of the resource, with one status for each live state. */
