@@ -29,7 +29,7 @@ const tags = { boolean: 0x01, integer: 0x02, bits: 0x03, octets: 0x04, identifie
 const identifiers = { commonName: "550403", organization: "55040a", subjectAltName: "551d11",
   basicConstraints: "551d13", ecdsaWithSha256: "2a8648ce3d040302", ed25519: "2b6570" }
 
-const der = (tag: keyof typeof tags, ...parts: ReadonlyArray<Buffer>): Buffer => {
+const der = (tag: keyof typeof tags, ...parts: ReadonlyArray<Uint8Array>): Buffer => {
   const [content, digits] = [Buffer.concat(parts), new Array<number>()]
   for (let rest = content.length; rest > 0; rest >>= 8) digits.unshift(rest & 0xff)
   const length = content.length < 0x80 ? [content.length] : [0x80 + digits.length, ...digits]
@@ -87,7 +87,7 @@ export const certify = async (certified: Certified, authority?: KeyPair): Promis
  * The same 32 bytes give the same certificate, because Ed25519 signs without randomness (RFC 8410). Without
  * `authority`, which this function made, the certificate is its own authority.
  */
-export const certifyFromSeed = (certified: Certified, seed: Buffer, authority?: KeyPair): KeyPair => {
+export const certifyFromSeed = (certified: Certified, seed: Uint8Array, authority?: KeyPair): KeyPair => {
   const key = der("sequence", der("integer", Buffer.of(0)), identified("ed25519"), der("octets", der("octets", seed)))
   const privateKey = createPrivateKey({ key, format: "der", type: "pkcs8" })
   return certificateFor(certified, privateKey, Buffer.alloc(0), authority)
