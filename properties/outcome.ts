@@ -13,13 +13,11 @@ import {
   type Violation
 } from "#properties/framework/property.ts"
 import { OutcomeClaims, type UnmetClaim } from "#properties/outcome/claims.ts"
-import { canOccur } from "#properties/framework/property/known-defect.ts"
-import { knownDefects } from "#properties/known-defects.ts"
 
-const violationOf = ({ expected, found, id }: UnmetClaim): Violation => ({
+const violationOf = ({ expected, found, id }: UnmetClaim, uid?: string): Violation => ({
   expected,
   found,
-  objects: [{ kind: "Namespace", name: id }]
+  objects: [{ kind: "Namespace", name: id, ...(uid !== undefined && { uid }) }]
 })
 
 const endStateMonitor: Eventually["make"] = (history, _giveUp, countExemption) => {
@@ -30,10 +28,13 @@ const endStateMonitor: Eventually["make"] = (history, _giveUp, countExemption) =
       const unmet = claims.unmetAtEnd()
       for (const claim of unmet) {
         if (claims.aborted.has(claim.id)) continue
-        const race = knownDefects.find((defect) => canOccur(defect, history) && defect.occursIn?.(claim.id, history))
-        const name = claim.knownDefect ?? race?.name
-        if (name === undefined) return violationOf(claim)
-        countExemption?.({ name })
+        const { namespaces } = history.now
+        const [latest] = namespaces.history(claim.id)
+        const namespace = latest?.object
+        // The namespace is not listed once a known defect has exempted its case.
+        if (namespace !== undefined && !namespaces.all().includes(namespace)) continue
+        if (claim.knownDefect === undefined) return violationOf(claim, namespace?.metadata.uid)
+        countExemption?.({ name: claim.knownDefect })
       }
       return claims.cases - new Set(unmet.map(({ id }) => id)).size
     }

@@ -46,7 +46,14 @@ const hasUntrackedDeletion = (history: History, service: Service): boolean => {
     : endpointsOf(versions!.at(-2)!.object!).length === 0
 }
 
+const endOfCase = "case.end-state-reached"
+
 const cause = (finding: Finding, history: History): boolean => {
+  // The race can occur in any case in which the garbage collector deletes a new slice.
+  if (finding.id === endOfCase) {
+    const services = history.now.services.by("namespace", finding.objects[0]!.name)
+    return services.some((service) => isOvertaken(lastChangedSlice(history, service)))
+  }
   const service = objectOf(finding, history, "services")
   if (service === undefined) return false
   if (finding.line === undefined) return hasUntrackedDeletion(history, service)
@@ -64,8 +71,6 @@ export const sliceDeletionIgnored: KnownDefect = {
   scenario: "examples/known-defects/slice-deletion-ignored.scenario.yaml",
   isSimulated: false,
   components: ["endpointslice-controller"],
-  breaks: ["endpoint-slice.converges", "endpoint-slice.converges-promptly"],
-  cause,
-  occursIn: (namespace, history) =>
-    history.now.services.by("namespace", namespace).some((service) => isOvertaken(lastChangedSlice(history, service)))
+  breaks: ["endpoint-slice.converges", "endpoint-slice.converges-promptly", endOfCase],
+  cause
 }

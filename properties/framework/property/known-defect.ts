@@ -49,8 +49,6 @@ export interface KnownDefect extends Exemption {
    * Absent if the defect only delays work, and the component's rules count that delay under the defect's name.
    */
   readonly cause?: (finding: Finding, history: History) => boolean
-  /** For a race: true if its cause is shown in the namespace of a case, which then need not reach its end state. */
-  readonly occursIn?: (namespace: string, history: History) => boolean
 }
 
 /** False if every component that could have caused the finding is simulated, and the simulator lacks the defect. */
