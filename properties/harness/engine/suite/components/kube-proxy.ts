@@ -13,6 +13,7 @@ import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import { capacity } from "#properties/harness/engine/suite/input.ts"
 import { change, counted, relabel } from "#properties/harness/engine/suite/objects.ts"
 import { type Counts, withDeleted } from "#properties/harness/engine/suite/outcomes.ts"
+import { missedByWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const slices = "endpointslices"
 const http = { name: "http", port: 80 }
@@ -221,8 +222,37 @@ const routes = (name: string, listed: ReadonlyArray<Fields>, ends: Counts, spec:
   ends
 })
 
+const nodeRemoval = remove("nodes", "worker-2")
+const nodeInZoneB = create("nodes", named("worker-2", {}, { labels: { [zoneLabel]: "zone-b" } }))
+const nodeNamesake: Situation = {
+  name: "A proxy's Node is replaced by a namesake in another zone",
+  given: [service(), slice(byZone)],
+  when: [nodeRemoval, nodeInZoneB],
+  isAlone: true,
+  ends: fromNodes([1], [2])
+}
+
+const nodeChanges: ReadonlyArray<Situation> = [
+  nodeNamesake,
+  ...missedByWatch("kube-proxy/worker-2", nodeNamesake),
+  {
+    ...nodeNamesake,
+    name: "A proxy's Node is added again in another zone",
+    given: [...nodeNamesake.given, nodeRemoval],
+    when: [nodeInZoneB]
+  },
+  {
+    ...nodeNamesake,
+    name: "A proxy's Node is deleted, and the other proxy keeps its zone",
+    when: [nodeRemoval],
+    needsNoWork: true,
+    ends: counted("traffic", 1, { node: "worker-1", internal: backends([1]) })
+  }
+]
+
 /** Both nodes are in zone-a. */
 const hints: ReadonlyArray<Situation> = [
+  ...nodeChanges,
   routes("Hints keep the traffic in the node's zone", byZone, sendsTo([1])),
   routes(
     "Hints are ignored if none names the node's zone",

@@ -47,6 +47,7 @@ import {
   unlessDefect
 } from "#properties/harness/engine/suite/outcomes.ts"
 import { heldWatch } from "#properties/harness/engine/suite/watch-faults.ts"
+import { deleted, patched, replaced, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
 
 const node = own("node")
 const template = createClaimTemplate("gpu", oneDevice, { labels: { team: "a" }, annotations: { note: "b" } })
@@ -86,6 +87,13 @@ const isDeallocated = claimWith({ allocation: null, reservedFor: null })
 const isReleased = claimWith({ allocation: null, reservedFor: null }, { finalizers: null })
 const noClaim = counted(claims, 0)
 const stays = (ends: Counts): Partial<Situation> => ({ ends, timeline: throughout(ends), needsNoWork: true })
+
+const futureTemplate: WatchedObject = {
+  says: "The template of a future pod",
+  given: [],
+  creation: template,
+  afterwards: [fromTemplate]
+}
 
 const watches: ReadonlyArray<Situation> = [
   {
@@ -150,7 +158,16 @@ const watches: ReadonlyArray<Situation> = [
     given: boundUser,
     when: allocatedClaim("gpu", node, []),
     ends: reservedOnlyFor("pod")
-  }
+  },
+  {
+    name: "The claim of a bound pod is replaced by an allocated namesake",
+    given: [...boundUser, createDeviceClaim("gpu", oneDevice)],
+    when: [remove(claims, "gpu"), ...allocatedClaim("gpu", node, [])],
+    ends: reservedOnlyFor("pod")
+  },
+  { ...patched(futureTemplate, "gets a label", { metadata: { labels: { team: "b" } } }), ends: hasNewClaim },
+  { ...deleted(futureTemplate), ...stays(noClaim) },
+  { ...replaced(futureTemplate), ends: hasNewClaim }
 ]
 
 const templates: ReadonlyArray<Situation> = [

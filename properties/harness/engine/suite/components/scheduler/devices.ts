@@ -56,6 +56,7 @@ import {
 import { change, counted, own, patchStatus, range, removeByForce } from "#properties/harness/engine/suite/objects.ts"
 import { type Counts, countedItems, unlessDefect } from "#properties/harness/engine/suite/outcomes.ts"
 import { heldWatch, missedByWatch } from "#properties/harness/engine/suite/watch-faults.ts"
+import { deleted, replaced, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
 
 const b = own("b")
 const slices = "resourceslices"
@@ -350,11 +351,24 @@ const changes: ReadonlyArray<Situation> = [
   }
 ]
 
+const futureNeeds: ReadonlyArray<WatchedObject> = [
+  { says: "The ResourceSlice of a future pod", given: [...base, claim()], creation: slice([small]) },
+  { says: "The DeviceClass of a future pod", given: [openNode(a), slice([small]), claim()], creation: deviceClass },
+  { says: "The ResourceClaim of a future pod", given: [...base, slice([small])], creation: claim() }
+].map((watched) => ({ ...watched, afterwards: [pod()] }))
+
+const deletions: ReadonlyArray<Situation> = futureNeeds.flatMap((watched) => [
+  { ...deleted(watched), needsNoWork: true, ends: isUnbound() },
+  { ...replaced(watched), ends: hasDevices(0) }
+])
+
 export const devices: ReadonlyArray<Situation> = [
   ...counts,
   ...selectors,
   ...sharing,
   ...additions,
   ...additions.flatMap((situation) => missedByWatch(schedulerProcess, { ...situation, timeline: [] })),
-  ...changes
+  ...changes,
+  ...deletions,
+  ...deletions.flatMap((situation) => missedByWatch(schedulerProcess, situation))
 ]

@@ -1,11 +1,23 @@
 /** The cases of affinity terms that select namespaces by their labels. */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
-import { type Fields, remove, type Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
+import {
+  after,
+  create,
+  type Fields,
+  named,
+  remove,
+  type Steps
+} from "#properties/harness/engine/generators/sessions/steps.ts"
 import { caseId, type Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   boundPod,
   fits,
   inOtherNamespace,
+  isBound,
+  isRejected,
+  newPod,
+  schedulerProcess,
+  setUp,
   waits
 } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
 import { expression } from "#properties/harness/engine/suite/components/scheduler/node-filters.ts"
@@ -13,6 +25,7 @@ import { apartFrom, db, near, podTerm } from "#properties/harness/engine/suite/c
 import { type Obstacle, wokenBy } from "#properties/harness/engine/suite/components/scheduler/wake-ups.ts"
 import { elsewhere, inNamespace, own, relabel } from "#properties/harness/engine/suite/objects.ts"
 import { unlessDefect } from "#properties/harness/engine/suite/outcomes.ts"
+import { expiredWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const team = (name: string): Fields => ({ team: own(name) })
 const ofTeam = (name: string): Fields => ({ namespaceSelector: { matchLabels: team(name) } })
@@ -92,7 +105,45 @@ const obstacles: ReadonlyArray<Obstacle> = [
   }
 ]
 
+const namespaceOf = (name: string): SessionStep => create("namespaces", named(elsewhere, {}, { labels: team(name) }))
+const dbElsewhere = after(1_000, inNamespace(elsewhere, boundPod("db", db)))
+const nearDb = after(15_000, newPod({ spec: near(podTerm("db", ofTeam("db"))) }))
+const removal = remove("namespaces", elsewhere)
+const removed_ms = 12_000
+const cluster = { controllers: ["node-ipam-controller", "serviceaccount-controller", "namespace-controller"] }
+
+const namesake: Situation = {
+  name: "A namespace is replaced by a namesake that a future pod selects",
+  cluster,
+  given: setUp({ others: [namespaceOf("web")] }),
+  when: [removal, after(removed_ms, namespaceOf("db")), dbElsewhere, nearDb],
+  ends: isBound()
+}
+
+const changes: ReadonlyArray<Situation> = [
+  {
+    name: "A namespace that a future pod selects is added",
+    given: setUp({}),
+    when: [namespaceOf("db"), dbElsewhere, nearDb],
+    ends: isBound()
+  },
+  {
+    name: "A namespace that a future pod selects is deleted",
+    cluster,
+    given: setUp({ others: [namespaceOf("db"), boundPod("db", db)] }),
+    when: [removal, nearDb],
+    ends: isRejected()
+  },
+  namesake,
+  {
+    ...namesake,
+    name: `${namesake.name}, and the watch expires`,
+    faults: [expiredWatch(schedulerProcess, "namespaces", removed_ms + 2_000)]
+  }
+]
+
 export const namespaceSelectors: ReadonlyArray<Situation> = [
+  ...changes,
   ...terms.flatMap(casesOf),
   fits("if a pod on the node avoids a namespace with another label", { others: withLoner(ofTeam("db")) }),
   fits("if a pod on the node avoids all namespaces but this pod's", { others: withLoner(outsideTeam("web")) }),

@@ -8,9 +8,13 @@ import {
   fits,
   hostname,
   inOtherNamespace,
+  isRejected,
   type Layout,
+  newPod,
   openNode,
   promptly,
+  schedulerProcess,
+  setUp,
   waiting,
   waits
 } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
@@ -24,6 +28,14 @@ import {
   withData
 } from "#properties/harness/engine/suite/components/scheduler/volumes.ts"
 import { change, own } from "#properties/harness/engine/suite/objects.ts"
+import {
+  addedAndReplaced,
+  deleted,
+  patched,
+  replaced,
+  type WatchedObject
+} from "#properties/harness/engine/suite/watched-objects.ts"
+import { missedByWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const capacities = "csistoragecapacities"
 const provisioner = own("driver")
@@ -34,9 +46,11 @@ const pool = (fields: Fields, name = "pool"): SessionStep =>
     named(name, { storageClassName: local, nodeTopology: { matchLabels: { [hostname]: a } }, ...fields })
   )
 
+const driver = create("csidrivers", named(provisioner, { spec: { storageCapacity: true } }))
+
 const tracked = (...others: Steps): Layout =>
   withData(
-    create("csidrivers", named(provisioner, { spec: { storageCapacity: true } })),
+    driver,
     create("storageclasses", named(local, { provisioner, volumeBindingMode: "WaitForFirstConsumer" })),
     ...others,
     claim("data")
@@ -65,7 +79,30 @@ const insufficient: Readonly<Record<string, Steps>> = {
   "has no nodeTopology": [pool({ capacity: "9Gi", nodeTopology: undefined })]
 }
 
+const futurePool: WatchedObject = {
+  says: "The storage capacity of a future pod",
+  given: setUp(tracked()),
+  creation: pool({ capacity: "1Gi" }),
+  afterwards: [newPod(tracked())]
+}
+const futureDriver: WatchedObject = {
+  ...futurePool,
+  says: "The CSIDriver of a future pod without storage capacity",
+  given: futurePool.given.filter((step) => step !== driver),
+  creation: driver
+}
+
+const changes: ReadonlyArray<Situation> = [
+  { ...deleted(futurePool), ends: isRejected() },
+  { ...replaced(futurePool), ends: isSelected },
+  ...addedAndReplaced(futureDriver).map((situation) => ({ ...situation, ends: isRejected() })),
+  { ...deleted(futureDriver), ends: isSelected },
+  { ...patched(futureDriver, "stops tracking it", { spec: { storageCapacity: false } }), ends: isSelected }
+]
+
 export const storageCapacity: ReadonlyArray<Situation> = [
+  ...changes,
+  ...changes.flatMap((situation) => missedByWatch(schedulerProcess, situation)),
   selects("if its storage capacity just suffices", pool({ capacity: "1Gi" })),
   selects("if only its maximumVolumeSize suffices", pool({ capacity: "1Mi", maximumVolumeSize: "1Gi" })),
   selects("if the capacity has an empty nodeTopology", pool({ capacity: "1Gi", nodeTopology: {} })),

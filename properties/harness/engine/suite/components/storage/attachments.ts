@@ -336,7 +336,21 @@ const ofOwnDriver = [
   claim({ storageClassName: "", volumeName: own("data") })
 ]
 
+const futureDriver: WatchedObject = {
+  says: "The CSIDriver of a future pod, which requires no attachment,",
+  given: ofOwnDriver,
+  creation: csiDriver(false),
+  afterwards: [userOn(a)]
+}
+
+const driverChanges: ReadonlyArray<Situation> = [
+  ...addedAndReplaced(futureDriver),
+  patched(futureDriver, "begins to track capacity", { spec: { storageCapacity: true } })
+].map((situation) => ({ ...situation, lasts_ms: 20_000, needsNoWork: true, ends: withDeleted(unlisted) }))
+
 export const csiDrivers: ReadonlyArray<Situation> = [
+  ...driverChanges,
+  ...driverChanges.flatMap((situation) => missedByWatch(controllerManager, situation)),
   {
     name: "A volume whose CSIDriver requires no attachment gets none",
     given: [csiDriver(false), ...ofOwnDriver],
