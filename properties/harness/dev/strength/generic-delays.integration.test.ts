@@ -19,7 +19,10 @@ const crash_ms = 100
 const firstStart_ms = 2 * elected_ms
 const restart_ms = elected_ms + 10_000
 
-const components = [...new Set(properties.flatMap(({ specified }) => specified ?? []))]
+/** An allocation of devices is a step of a binding, and has no deadline of its own. */
+const components = [...new Set(properties.flatMap(({ specified }) => specified ?? []))].filter(
+  (component) => deciderName(component) !== "scheduler-devices"
+)
 const promptChecksOf = (component) => properties.filter(({ specified, work }) => specified === component && work)
 
 const cloudControllers = {
