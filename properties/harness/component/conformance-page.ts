@@ -4,10 +4,11 @@ import { count, plural, sumOf, total } from "#properties/harness/engine/counts.t
 import type { PackageShare } from "#properties/harness/external/go/coverage.ts"
 import { percent, shareText } from "#properties/harness/external/coverage-report.ts"
 import { generatorTag } from "#properties/harness/engine/pages/html.ts"
-import type { MetDefect } from "#properties/harness/engine/report/report.ts"
+import type { Finding, MetDefect } from "#properties/harness/engine/report/report.ts"
 import { bullets, type Content, facts, html, joined, prose, sentence } from "#properties/harness/spec/site/markup.ts"
 import type { Counts, Fact } from "#traces/page-data/campaign.ts"
 import { type CaseRow, statusCounts } from "#properties/harness/component/suite-report.ts"
+import { causeLine } from "#properties/harness/component/cause-counts.ts"
 
 const statuses = ["failed", "not met", "not exercised", "passed"] as const
 
@@ -27,14 +28,7 @@ export interface Row {
   readonly defects?: ReadonlyArray<{ readonly name: string; readonly says: string }>
   /** The waived conditions that its writes have failed. They have the same effect. */
   readonly waived?: ReadonlyArray<{ readonly condition: string; readonly writes: number }>
-  readonly failure?:
-    | {
-        readonly message: string
-        readonly runs: number
-        readonly steps: ReadonlyArray<string>
-        readonly causes?: ReadonlyArray<string>
-      }
-    | undefined
+  readonly failure?: Pick<Finding, "causes" | "message" | "runs" | "steps"> | undefined
 }
 
 export interface Conformance {
@@ -97,7 +91,7 @@ const failureText = ({ causes = [], message, runs, steps }: NonNullable<Row["fai
   const more = steps.length > steps_max ? [`… and ${plural(steps.length - steps_max, "more step")}`] : []
   const shown = [...steps.slice(0, steps_max), ...more].join("\n")
   return html`<p><b>Violated in ${plural(runs, "run")}:</b> ${message.split("\n")[0]}</p>
-    ${bullets(causes)} ${steps.length > 0 && html`<pre>${shown}</pre>`}`
+    ${causes.length > 1 && bullets(causes.map(causeLine))} ${steps.length > 0 && html`<pre>${shown}</pre>`}`
 }
 
 const defectsText = ({ defects = [] }: Row): Content =>

@@ -25,7 +25,6 @@ import { profiles } from "#properties/framework/property/traits.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { caseRows } from "#properties/harness/component/suite-report.ts"
 import { specifiedName } from "#model/controllers/names.ts"
-import { causeLine } from "#properties/harness/component/cause-counts.ts"
 
 const specDirectory = "spec"
 const statuses = { held: "passed", violated: "failed", "not checked": "not exercised" } as const
@@ -38,12 +37,7 @@ const omittedFacts = ["Replay", "Log", "Saved inputs", "Corpus", "Component", "C
 export const addressOf = (id: string): string | undefined =>
   specified.has(id) ? `${pageOf(id.split(".")[0]!)}#${anchors.property(id)}` : undefined
 
-const failureOf = ({ causes = [], message, runs, steps }: Finding): Row["failure"] => ({
-  message,
-  runs,
-  steps,
-  causes: causes.length > 1 ? causes.map(causeLine) : []
-})
+const failureOf = ({ causes, message, runs, steps }: Finding): Row["failure"] => ({ causes, message, runs, steps })
 
 const defectsOf = (id: string, { defects }: Checked["tally"]): NonNullable<Row["defects"]> =>
   defects.all.filter(({ property }) => property === id).map(({ defect }) => defect)
