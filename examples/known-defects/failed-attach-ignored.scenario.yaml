@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../docs/scenario.schema.json
-# Pods on four nodes want one ReadWriteOnce volume. The requests that create its attachment take effect, but time out.
-# Each retry picks one of the nodes at random, so the volume is soon attached to a second one.
+# Pods on four nodes want the same ReadWriteOnce volumes. The requests that create attachments take effect, but time out.
+# Each retry picks one of the nodes at random. Of four volumes, one is almost surely attached to a second node.
 cluster: { nodes: 4, zones: 1 }
 manifests: { apiVersion: v1, kind: ConfigMap, metadata: { name: unused } }
 steps:
@@ -8,7 +8,19 @@ steps:
   - apply:
       - apiVersion: v1
         kind: PersistentVolumeClaim
-        metadata: { name: data }
+        metadata: { name: a }
+        spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
+      - apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: { name: b }
+        spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
+      - apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: { name: c }
+        spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
+      - apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: { name: d }
         spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
       - apiVersion: apps/v1
         kind: DaemonSet
@@ -18,7 +30,18 @@ steps:
           template:
             metadata: { labels: { app: web } }
             spec:
-              containers: [{ name: main, image: "web:1", volumeMounts: [{ name: data, mountPath: /data }] }]
-              volumes: [{ name: data, persistentVolumeClaim: { claimName: data } }]
-  - wait: { select: { kind: VolumeAttachment }, until: "size(objects.filter(a, a.status.attached)) >= 2", timeout: 2m }
+              containers:
+                - name: main
+                  image: "web:1"
+                  volumeMounts:
+                    - { name: a, mountPath: /a }
+                    - { name: b, mountPath: /b }
+                    - { name: c, mountPath: /c }
+                    - { name: d, mountPath: /d }
+              volumes:
+                - { name: a, persistentVolumeClaim: { claimName: a } }
+                - { name: b, persistentVolumeClaim: { claimName: b } }
+                - { name: c, persistentVolumeClaim: { claimName: c } }
+                - { name: d, persistentVolumeClaim: { claimName: d } }
+  - wait: { select: { kind: VolumeAttachment }, until: "size(objects.filter(a, a.status.attached)) > 4", timeout: 2m }
   - delete: daemonset/web
