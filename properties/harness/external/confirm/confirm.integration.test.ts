@@ -6,7 +6,7 @@ import { join } from "node:path"
 import { Effect } from "effect"
 import { afterAll, beforeAll, expect, it, vi } from "vitest"
 import { nondeterminism } from "#properties/harness/engine/check/repetition.ts"
-import { compareOnKubernetes, generatedFor } from "#properties/harness/dev/differential/whole-cluster.ts"
+import { compareOnKubernetes } from "#properties/harness/dev/differential/whole-cluster.ts"
 import { judging } from "#properties/harness/engine/mode/checks.ts"
 import { buildKubernetes } from "#properties/harness/external/confirm/build.ts"
 import { playOnKubernetes } from "#properties/harness/external/confirm/play.ts"
@@ -81,7 +81,8 @@ it.each(globSync("examples/known-defects/*.md"))("the command of %s shows its de
 
 it("a generated input with faults ends alike on both clusters, and repeats in another shell", { timeout }, async () => {
   const kubernetes = await Effect.runPromise(buildKubernetes(() => {}))
-  const input = generatedFor(1, 0, true)
+  // It is stored, because a seed gives another input whenever the generators change.
+  const input = JSON.parse(readFileSync("traces/fixtures/etcd-shutdown.input.json", "utf8"))
   const { differences, real } = await compareOnKubernetes(kubernetes, input, new AbortController().signal)
   expect([differences, real.result.all]).toEqual([[], []])
   expect(real.cases["api-server.watch-complete-and-ordered"].premises).toBeGreaterThan(0)
