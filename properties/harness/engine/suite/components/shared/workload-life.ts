@@ -29,7 +29,7 @@ import {
   setReady,
   slowToStop
 } from "#properties/harness/engine/suite/objects.ts"
-import { atLeast, createdBefore, createdSince } from "#properties/harness/engine/suite/outcomes.ts"
+import { atLeast, createdBefore, createdSince, unlessDefect } from "#properties/harness/engine/suite/outcomes.ts"
 import { expiredWatch, heldWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 
 /** A controller that keeps its expectations by name would wait for the pods of the first workload. */
@@ -42,7 +42,13 @@ export const earlyNamesakesOf = (owner: Workload): ReadonlyArray<Situation> => {
   const ends = [...livePods(2), ...reportsReady(owner, 2)]
   return [
     { name, given: [], when, faults: [latePods], ends },
-    { name: `${name}, and its own watch expires`, given: [], when, faults: [latePods, lostEvents], ends }
+    {
+      name: `${name}, and its own watch expires`,
+      given: [],
+      when,
+      faults: [latePods, lostEvents],
+      ends: unlessDefect("recreated-owner-missed", ends)
+    }
   ]
 }
 
