@@ -44,6 +44,7 @@ import { exemptionOfFailure, inSomeView, subjectsOf } from "#properties/schedule
 import { erased } from "#properties/framework/specification/checks.ts"
 import { watchOf } from "#properties/framework/specification/watch.ts"
 import { WaivedConditions } from "#properties/framework/specification/waived-conditions.ts"
+import { isProblem, type Problem, textOf, type UnmetConditions } from "#properties/scheduler/problem.ts"
 
 interface Rule<Type extends Write["type"]> {
   readonly id: string
@@ -63,8 +64,10 @@ const writtenFields: Readonly<Record<Write["type"], string>> = {
   "victim.deleted": "metadata.deletionTimestamp"
 }
 
-/** The searches pass a problem on as a string, which carries the names of the conditions. */
-const conditionSuffix = (name: string): string => ` (condition ${name})`
+const unmetConditions = (problems: ReadonlyArray<{ name: string; found: string }>): UnmetConditions => ({
+  conditions: problems.map(({ name }) => name),
+  found: problems.map(({ found, name }) => `${found} (condition ${name})`).join(", and ")
+})
 
 const checked = <Type extends Write["type"]>(type: Type, rule: Rule<Type>): Property => {
   const { appliesTo, id, invariants, needs = [], says, search } = rule
@@ -72,20 +75,22 @@ const checked = <Type extends Write["type"]>(type: Type, rule: Rule<Type>): Prop
   const requirements = rules[type] as unknown as Readonly<Record<string, Requirement<Write>>>
   const problemsWith =
     (names: ReadonlyArray<string>) =>
-    (view: View, write: Write): string | undefined => {
+    (view: View, write: Write): UnmetConditions | undefined => {
       if (names.includes(stateCondition) && !isWaiting(view.pod))
-        return `was reported on, but does not wait for this scheduler${conditionSuffix(stateCondition)}`
+        return unmetConditions([
+          { name: stateCondition, found: "was reported on, but does not wait for this scheduler" }
+        ])
       const problems = names.flatMap((name) => {
-        const problem = requirements[name]?.problem(view, write)
-        return problem === undefined ? [] : problem + conditionSuffix(name)
+        const found = requirements[name]?.problem(view, write)
+        return found === undefined ? [] : { name, found }
       })
-      return problems.length === 0 ? undefined : problems.join(", and ")
+      return problems.length === 0 ? undefined : unmetConditions(problems)
     }
-  const mismatchesOf = ({ pod, write }: Decision, found: string): ReadonlyArray<Mismatch> => {
-    const named = conditions.filter((name) => found.includes(conditionSuffix(name)))
-    return (named.length > 0 ? named : conditions.slice(0, 1)).map((condition) => {
+  const mismatchesOf = ({ pod, write }: Decision, problem: Problem): ReadonlyArray<Mismatch> => {
+    const named = typeof problem === "string" ? conditions.slice(0, 1) : problem.conditions
+    return named.map((condition) => {
       const expected = inOneLine(requirements[condition]?.requires ?? says)
-      return { condition, object: refOf(pod), field: writtenFields[write.type], found, expected }
+      return { condition, object: refOf(pod), field: writtenFields[write.type], found: textOf(problem), expected }
     })
   }
   const bearsOnIt = new Set([...conditions, stateCondition, "hasSubject"])
@@ -110,7 +115,9 @@ const checked = <Type extends Write["type"]>(type: Type, rule: Rule<Type>): Prop
         if (result === true && required.length < conditions.length) {
           result = find(decision, hindsight, problemsWith(conditions.filter((name) => !required.includes(name))))
         }
-        return typeof result === "string" ? describe(decision, result) : result
+        if (!isProblem(result)) return result
+        const found = describe(decision, textOf(result))
+        return typeof result === "string" ? found : { ...result, found }
       }
       const decisionAt = (line: Decision["line"]): Decision | undefined => {
         watch.rethrow()
@@ -303,7 +310,7 @@ const inAnyCluster: Searcher = (history) => ({
       write = { ...write, earlierVictims: new Set() }
     }
     const result = inSomeView(history, decision, { hindsight }, (view) => problemIn(view, write))
-    return (typeof result === "string" && exemptionOfFailure(decision)) || result
+    return (isProblem(result) && exemptionOfFailure(decision)) || result
   }
 })
 
@@ -314,7 +321,7 @@ const unlessRepeated: Searcher = (history) => {
     isFinal: false,
     find: (decision, hindsight, problemIn) => {
       const result = find(decision, hindsight, problemIn)
-      return typeof result === "string" && mayLackStatus(hindsight, [decision.pod]) ? lostWrite : result
+      return isProblem(result) && mayLackStatus(hindsight, [decision.pod]) ? lostWrite : result
     }
   }
 }

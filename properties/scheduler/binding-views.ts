@@ -14,9 +14,10 @@ import { countedBindings, type Decision } from "#properties/scheduler/decisions.
 import type { Hindsight } from "#properties/scheduler/hindsight.ts"
 import { type Placement, someOrderAllows } from "#properties/scheduler/placement-order.ts"
 import { inSomeView, type Search, unconfirmedPlacements } from "#properties/scheduler/views.ts"
+import { isProblem, type Problem } from "#properties/scheduler/problem.ts"
 
-type Result = true | string | Exemption
-type ProblemIn = (view: View, write: Write) => string | undefined
+type Result = true | Problem | Exemption
+type ProblemIn = (view: View, write: Write) => Problem | undefined
 
 /** Searches, in one run, for a view in which a write has no problem. */
 export type Searcher = (history: History) => {
@@ -35,7 +36,7 @@ const withNode = (history: History, binding: Decision, search: Search, problemIn
   const node = nodeOf(binding.pod)
   const { cycle, views } = binding
   if (cycle ? cycle.caches.nodes.named(node) === undefined : !views.versions("nodes", node).some(Boolean)) return true
-  const problemOf = (view: View): string | undefined =>
+  const problemOf = (view: View): Problem | undefined =>
     bindingRules.nodeExists.problem(view, { type: "pod.bound", node }) ?? problemIn(view, binding.write)
   return inSomeView(history, binding, search, problemOf)
 }
@@ -116,7 +117,7 @@ export const inSomeOrder =
       }
       const earlier = committedBefore(binding)
       const result = check(binding, earlier, earlier)
-      if (typeof result !== "string" || hindsight === undefined) return result
+      if (!isProblem(result) || hindsight === undefined) return result
       const unconfirmed = unconfirmedPlacements(binding, hindsight).filter(({ pod }) => matters(binding.pod, pod))
       return someOrderAllows(binding, earlier, unconfirmed, check) || result
     }

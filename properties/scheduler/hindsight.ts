@@ -29,6 +29,7 @@ import { type Decision, waitingPods } from "#properties/scheduler/decisions.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
 import { SchedulerRequests } from "#properties/scheduler/requests.ts"
 import { momentText } from "#properties/framework/moment-text.ts"
+import { isProblem, type Problem, textOf } from "#properties/scheduler/problem.ts"
 
 /** A client whose rate limiter holds requests back sends several in this time. */
 const break_ms = 500 // ASSUMED
@@ -144,8 +145,8 @@ export class Hindsight {
   }
 }
 
-/** True if the decision holds, and undefined if it is no case. A string follows the name of the pod in the message. */
-export type Judgement = true | string | Exemption | undefined
+/** True if the decision holds, and undefined if it is no case. */
+export type Judgement = true | Problem | Exemption | undefined
 
 interface Judge {
   /** Receives every change of a pod, and returns the decision that it shows, if that is to be checked. */
@@ -162,7 +163,7 @@ interface DecisionRule {
   readonly invariants: Invariants
   /** What it reads beside pods and nodes. With "faults" it is not checked on recordings. */
   readonly needs: ReadonlyArray<Need>
-  readonly mismatchesOf?: (decision: Decision, problem: string) => ReadonlyArray<Mismatch>
+  readonly mismatchesOf?: (decision: Decision, problem: Problem) => ReadonlyArray<Mismatch>
   readonly make: (history: History) => Judge
 }
 
@@ -177,14 +178,13 @@ const ticks = ["leases.updated", "request.sent", "serverWatch.bookmarked", "phas
 const lateDecision = (history: History, judge: Judge["judge"], decision: Decision): LateDecision => ({
   line: decision.line,
   observedUntil_ms: decision.views.observedUntil_ms("pods"),
-  isAllowedWith: (pods) =>
-    history.justBefore(() => typeof judge(decision, new Hindsight(history, decision, pods)) !== "string")
+  isAllowedWith: (pods) => history.justBefore(() => !isProblem(judge(decision, new Hindsight(history, decision, pods))))
 })
 
 /** A property that checks decisions with hindsight. */
 export const decisionRule = ({ id, invariants, make, mismatchesOf, needs, says }: DecisionRule): Always => {
-  const violationOf = (decision: Decision, problem: string, when: string): Violation => ({
-    ...about([decision.pod], `${when}Pod ${keyOf(decision.pod)} ${problem}`),
+  const violationOf = (decision: Decision, problem: Problem, when: string): Violation => ({
+    ...about([decision.pod], `${when}Pod ${keyOf(decision.pod)} ${textOf(problem)}`),
     ...(mismatchesOf && { mismatches: mismatchesOf(decision, problem) })
   })
   const monitor: Always["make"] = (history, _, exempted) => {
@@ -196,7 +196,7 @@ export const decisionRule = ({ id, invariants, make, mismatchesOf, needs, says }
       while (doubtful.length > 0 && isDue(doubtful[0]!, history.at_ms, requests)) {
         const due = doubtful.shift()!
         const result = judge(due, new Hindsight(history, due))
-        if (typeof result === "string") {
+        if (isProblem(result)) {
           const found = violationOf(due, result, `at ${momentText(due.line.at_ms, history)}, `)
           return { ...found, actor: writerOf(due.line), decision: lateDecision(history, judge, due) }
         }
@@ -210,7 +210,7 @@ export const decisionRule = ({ id, invariants, make, mismatchesOf, needs, says }
       const earlier = doubtful.length === 0 ? 0 : history.justBefore(judgeDue)
       const decision = committed(line, "pods") && decisionAt(line)
       const atOnce = decision && judge(decision, undefined)
-      if (isFinal && typeof atOnce === "string") {
+      if (isFinal && isProblem(atOnce)) {
         const found = violationOf(decision!, atOnce, "")
         return typeof earlier === "number" ? found : { ...earlier, others: [found] }
       }

@@ -6,6 +6,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { onNode, type Unconfirmed } from "#model/scheduler/view.ts"
 import type { Exemption } from "#properties/framework/property.ts"
 import type { Decision } from "#properties/scheduler/decisions.ts"
+import { isProblem, type Problem } from "#properties/scheduler/problem.ts"
 
 export interface Placement {
   /** The pod with its node. */
@@ -19,7 +20,7 @@ type Check = (
   binding: Decision,
   placements: ReadonlyArray<Placement>,
   counted: ReadonlyArray<Placement>
-) => true | string | Exemption
+) => true | Problem | Exemption
 
 /** The scheduler may have counted a pod on a node that no request shows, or the orders are too many to try. */
 export const podsInFlight: Exemption = { name: "pods-in-flight" }
@@ -52,7 +53,7 @@ export const someOrderAllows = (
     if (decision === undefined) return true
     for (const subset of subsetsOf(optional)) {
       const result = ++checks > checks_max ? podsInFlight : check(decision, all, [...before, ...subset])
-      isUndecided ||= typeof result === "object"
+      isUndecided ||= result !== true && !isProblem(result)
       if (result === true || checks > checks_max) return result === true
     }
     return false

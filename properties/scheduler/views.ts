@@ -31,6 +31,7 @@ import {
   recreatedPod
 } from "#properties/scheduler/decisions.ts"
 import type { Hindsight } from "#properties/scheduler/hindsight.ts"
+import { isProblem, type Problem } from "#properties/scheduler/problem.ts"
 
 /** Which views are tried. */
 export interface Search {
@@ -170,25 +171,25 @@ export const newestView = (history: History, decision: Decision): View | undefin
  * Returns true if some view has no problem. Otherwise it returns an exemption if there are too many views, or else the
  * problem of the newest.
  */
-export const inSomeView = (
+export const inSomeView = <P extends Problem>(
   history: History,
   decision: Decision,
   search: Search,
-  problemIn: (view: View) => string | undefined
-): true | string | Exemption => {
+  problemIn: (view: View) => P | undefined
+): true | P | string | Exemption => {
   const { cycle, views } = decision
   const readsNamespaces = search.ignoresNamespaces !== true && history.part(Constraints).hasNamespaceSelectors
   const namespaces = readsNamespaces ? namespaceChanges : onlyNewest
-  let result: string | Exemption | undefined
+  let result: P | Exemption | undefined
   for (const pod of subjectsOf(history, decision)) {
     const viewOf = viewMaker(history, decision, search, pod)
-    const check = (caches: Caches): true | string => problemIn(viewOf(caches)) ?? true
+    const check = (caches: Caches): true | P => problemIn(viewOf(caches)) ?? true
     const pods = (): Read<Pod> => ({ ...podChanges(history, decision, pod), ...search.pods?.(pod) })
     const nodes = search.nodes ?? nodeChanges
     const own = cycle ? check(cycle.caches) : views.allow({ namespaces, nodes, pods: pods() }, check)
     if (own === true) return true
     if (readsNamespaces && dependsOnUnknownNamespace(history, pod)) return unknownNamespace
-    if (typeof own === "object" || result === undefined) result = own
+    if (!isProblem(own) || result === undefined) result = own
   }
   return result ?? "but no waiting pod of higher priority may preempt"
 }
