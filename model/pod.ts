@@ -22,7 +22,7 @@ import { ownValue } from "#model/objects/own.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import type { Container, Pod, PodPhase, PodStatus } from "#model/objects/pod.ts"
 import { equal } from "#model/objects/equality.ts"
-import { isTerminal } from "#model/pod/phase.ts"
+import { isTerminal, isUnknown } from "#model/pod/phase.ts"
 
 interface Context extends Remembered {
   readonly nodeName: string
@@ -112,6 +112,7 @@ const updateFault = ({ context, event }: Args): string | undefined => {
   if (fault !== undefined) return fault
   // Any phase may follow "Unknown", or none.
   const isSuccessor = (ownValue(successors, context.phase)?.includes(pod.status.phase) ?? true)
+    || (isUnknown(pod.status.phase) && !isTerminal(context.phase))
     || (context.phase === "Running" && pod.status.phase === "Pending" && beginsAgain(pod))
   if (!isSuccessor) return `its phase cannot go from ${context.phase} to ${pod.status.phase}`
   if (!gracePeriodIsValid(context, pod)) return "it gets a grace period although it is unbound or terminal"
@@ -203,8 +204,8 @@ export const chart = setup({
         status.containerStatuses. The pod does not have both spec.schedulingGates and spec.nodeName.`,
       "the phase may follow": `After the context.phase "Pending", status.phase is "Pending", "Running", "Succeeded" or
         "Failed". After "Running" it is one of the last three; or "Pending", if no container of status.containerStatuses
-        runs and the pod has init containers or is a mirror pod. "Succeeded" and "Failed" are final. Any phase may
-        follow another.`,
+        runs and the pod has init containers or is a mirror pod. "Succeeded" and "Failed" are final. "Unknown" may
+        follow a phase that is not final, and any phase may follow it.`,
       "a valid binding": `context.nodeName is empty, the pod is live before and after, and it had no scheduling gates.
         Of the spec only nodeName changes, and of the status only nominatedNodeName and the condition PodScheduled.`,
       "a permitted spec change": `The status is unchanged. Containers and init containers change only in image,

@@ -7,11 +7,11 @@ import { hasCondition } from "#model/objects/conditions.ts"
 import type { Pod, PodPhase } from "#model/objects/pod.ts"
 import { initsOf } from "#model/objects/pod/roles.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
-import { isOver, isReady, isTerminal } from "#model/pod/phase.ts"
+import { isOver, isReady, isTerminal, isUnknown } from "#model/pod/phase.ts"
 import { at } from "#properties/api-server/history.ts"
 import { wasRecently } from "#properties/framework/specification/recent.ts"
 import { mayCollect } from "#properties/controllers/pod-gc/collectable.ts"
-import { committed } from "#properties/framework/history.ts"
+import { committed, type History } from "#properties/framework/history.ts"
 import { failedByPodGc } from "#properties/kubelet/facts.ts"
 import { Forced } from "#properties/kubelet/forced.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
@@ -58,6 +58,13 @@ const keptMirror = {
   reason: "A kubelet keeps a mirror pod when its static pod starts again, as after a graceful shutdown."
 }
 
+/** The phase of this version, or the last one before it became Unknown. */
+const knownPhase = ({ now }: History, pod: Pod): PodPhase | undefined => {
+  if (!isUnknown(pod.status.phase)) return pod.status.phase
+  const phases = now.pods.versions(pod.metadata.uid).flatMap(({ object }) => object?.status.phase ?? [])
+  return phases.slice(0, phases.findLastIndex(isUnknown)).findLast((phase) => !isUnknown(phase))
+}
+
 /** After a reboot the init containers run again in a new sandbox (getPhase; kubernetes#126650). */
 const phaseIsMonotonic = needing(["pods"], always("pod.phase-monotonic",
   "a pod's phase never goes backwards, and a terminal phase is final", [42], (history) => {
@@ -67,7 +74,8 @@ const phaseIsMonotonic = needing(["pods"], always("pod.phase-monotonic",
       renewed.onEvent(line)
       const change = committed(line, "pods")
       if (change?.type !== "object.updated") return undefined
-      const [was, is] = [change.previous.status.phase, change.object.status.phase]
+      const [was, is] = [knownPhase(history, change.previous), change.object.status.phase]
+      if (was === undefined || (isUnknown(is) && !isTerminal(was))) return undefined
       const mayStartAgain = isTerminal(was) || hasBeenOutdated(history, change.object)
       if (was !== is && isMirror(change.object) && mayStartAgain) return keptMirror
       if (was === "Running" && is === "Pending") {

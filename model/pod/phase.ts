@@ -11,3 +11,6 @@ export const isActive = (pod: Pod): boolean => !isOver(pod) && !hasDeletionTimes
 
 export const isReady = ({ status }: Pod): boolean =>
   status.conditions?.find(({ type }) => type === "Ready")?.status === "True"
+
+/** No component of Kubernetes writes this phase, but the API accepts it from other clients (PodUnknown, v1.36). */
+export const isUnknown = (phase: string): boolean => phase === "Unknown"
