@@ -18,26 +18,27 @@ import { UncheckedWrites } from "#properties/harness/judge/check/unchecked-write
 import { IncompleteObjects } from "#properties/harness/judge/check/incomplete-objects.ts"
 import { conditionId } from "#properties/framework/specification/waived-conditions.ts"
 import { externalOnly, isCheckable, propertiesOf } from "#properties/replaced.ts"
-import { isSource, type Need, needsOf, sourceOf } from "#properties/framework/required-events.ts"
+import { isSource, type Need, needsOf } from "#properties/framework/required-events.ts"
 import { isChange } from "#properties/framework/history.ts"
 import type { Limits } from "#properties/framework/history/limits.ts"
 import { isBuiltIn } from "#properties/harness/engine/check/built-in.ts"
 import type { Allowance } from "#properties/harness/judge/check/allow.ts"
 import { Findings } from "#properties/harness/judge/check/findings.ts"
-import {
-  endsEarly, endsInGap, notForSessions, simulatorOnly, skipFor, skipForIncomplete, type Restriction, type Skip
-} from "#properties/harness/engine/check/needs.ts"
+import { endsEarly, notForSessions, type Restriction, type Skip } from "#properties/harness/engine/check/needs.ts"
 import { type Breach, breachOf, type Verdict } from "#properties/harness/judge/check/verdict.ts"
 import { Conformance, type Disagreement } from "#properties/harness/engine/check/conformance.ts"
 import type { Sink } from "#properties/harness/judge/read/segments.ts"
 import { chartLimits } from "#properties/harness/judge/read/flags.ts"
 import { reportsAtOnce } from "#properties/harness/engine/check/liveness.ts"
 import { Monitors } from "#properties/harness/engine/check/monitors.ts"
-import { type Broken, chartViolation, conformsTo } from "#properties/harness/engine/check/violation.ts"
+import { type Broken, chartViolation } from "#properties/harness/engine/check/violation.ts"
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { FieldDoubts } from "#properties/harness/judge/check/field-doubts.ts"
 import { RecordedWriters } from "#properties/harness/judge/check/recorded-writers.ts"
+import {
+  chartVerdict, type Evidence, isLocal, type PropertyCheck, propertyVerdict
+} from "#properties/harness/judge/check/conclusions.ts"
 
 /** The cluster is quiescent if nothing but Leases, heartbeats and Events is written for this long. */
 const rest_ms = 1_000 // ASSUMED: a sync and its write take milliseconds; in 26 recordings all was done by then.
@@ -75,31 +76,9 @@ const shouldRun = (property: Property, { isOwn, restriction, possibleSources }: 
   && (isOwn === true || property.isOurs !== true)
   && (possibleSources === undefined || needsOf(property).every((need) => !isSource(need) || possibleSources.has(need)))
 
-/** A safety property of a single resource, without times, compares the versions of one object at a time. */
-const isLocal = (property: Property): boolean => {
-  const [need, other] = [...needsOf(property), ...property.optional ?? []]
-  return property.kind === "always" && need !== undefined && other === undefined && !isSource(need)
-}
-
-const needsOfChart = ({ events }: AnyStateMachine): ReadonlyArray<Need> =>
-  [...new Set((events as ReadonlyArray<string>).filter((event) => !event.startsWith("xstate.")).map(sourceOf))]
-
 /** Distinguishes violations at events that are not about an object. */
 const subjectOf = ({ object }: Breach, { actor, entity }: Pick<Line, "actor" | "entity">): string =>
   object ?? `${actor} ${entity}`
-
-interface PropertyCheck {
-  readonly property: Property
-  readonly needs: ReadonlyArray<Need>
-  readonly findings: Findings
-  /** False once the current segment lacks one of its needs: what its monitor says after that is ignored. */
-  isActive: boolean
-  /** A need that some segment lacked. */
-  lacked: Need | undefined
-  /** True if it was active when the input ended, which is when liveness is checked. */
-  wasActiveAtEnd: boolean
-  isUndecided: boolean
-}
 
 const checkOf = (property: Property, { allowances }: Options): PropertyCheck => ({
   property, needs: needsOf(property), findings: new Findings(property.id, allowances), isActive: true,
@@ -429,49 +408,23 @@ export class ExternalChecker implements Sink {
 
   /** `metNeeds`: the needs that the input met. `partial`: the resources of which it has only some objects. */
   verdicts(metNeeds: ReadonlySet<Need>, partial: ReadonlySet<string> = new Set()): ReadonlyArray<Verdict> {
-    const ofCharts = [...this.#charts].map(([name, findings]): Verdict => {
-      const about = { id: name, says: conformsTo(name), name, kind: "chart", invariants: [] } as const
-      if (findings.times > 0 || !findings.isEmpty) return { ...about, ...findings.result }
-      const unmet = needsOfChart(this.#options.charts[name]!).filter((need) => !metNeeds.has(need))
-      return { ...about, times: 0, verdict: "not judged", ...skipFor(unmet) }
-    })
-    // A property can do without an optional resource, but a part of one would mislead it.
-    const unmetBy = (property: Property): ReadonlyArray<Need> => [
-      ...needsOf(property).filter((need) => !metNeeds.has(need) && !(partial.has(need) && isLocal(property))),
-      ...(property.optional ?? []).filter((need) => partial.has(need))
-    ]
-    const { restriction } = this.#options
-    const properties = [...new Set([...this.#options.properties, ...this.#checked.map(({ property }) => property)])]
-    return [...ofCharts, ...properties.flatMap((one) => this.#verdictOf(one, unmetBy(one)))]
+    const { allowances, charts, properties, restriction } = this.#options
+    const checks = new Map(this.#checked.map((checked) => [checked.property, checked]))
+    const evidence: Evidence = {
+      metNeeds,
+      partial,
+      checks,
+      leftOut: this.#leftOut,
+      missingFields: this.#hasServersObjects ? this.#incomplete.lacking : new Map(),
+      cases: this.#monitors.cases
+    }
+    const ofCharts = [...this.#charts].map(([name, findings]) => chartVerdict(name, charts[name]!, findings, metNeeds))
+    const ofProperties = [...new Set([...properties, ...checks.keys()])]
+      .filter((property) => !isCoverage(property))
+      .map((property) => propertyVerdict(property, evidence))
+    return [...ofCharts, ...ofProperties]
       .map((one) => restriction === undefined || restriction.ids.has(one.id) ? one : { ...one, ...restriction.skip })
-      .map((verdict) => this.fieldDoubts.applyTo(verdict))
-      .concat(this.#hasServersObjects ? this.#incomplete.verdict(this.#options.allowances) : [])
-  }
-  #verdictOf(property: Property, unmet: ReadonlyArray<Need>): ReadonlyArray<Verdict> {
-    const { id, invariants, kind, name, says } = property
-    if (isCoverage(property)) return []
-    const skipped = { id, says, name, kind, invariants, times: 0, verdict: "not judged" } as const
-    const checked = this.#checked.find((one) => one.property === property)
-    if (unmet.length > 0) return [{ ...skipped, ...skipFor(unmet) }]
-    if (checked === undefined) return [{ ...skipped, ...this.#leftOut.get(property) ?? simulatorOnly }]
-    const { findings, isUndecided, lacked, wasActiveAtEnd } = checked
-    const field = this.#hasServersObjects ? this.#incomplete.lacking.get(lacked ?? "") : undefined
-    if (findings.isEmpty && field !== undefined) {
-      return [{ ...skipped, ...skipFor([lacked!]), reason: `some ${lacked} lack ${field}` }]
-    }
-    if (findings.isEmpty && isUndecided) {
-      return [{ ...skipped, lacks: "a decision", reason: "the check was inconclusive" }]
-    }
-    if (kind === "sometimes" && findings.isEmpty) {
-      if (findings.times > 0) return [{ ...skipped, ...findings.result }]
-      const reason = "no event reached its condition"
-      return [{ ...skipped, lacks: "a case", reason, whyUnexercised: reason }]
-    }
-    const isChecked = !findings.isEmpty || wasActiveAtEnd || (kind === "always" && findings.times > 0)
-    if (!isChecked && lacked !== undefined) return [{ ...skipped, ...skipForIncomplete(lacked) }]
-    if (!isChecked && kind !== "always") return [{ ...skipped, ...endsInGap }]
-    const isExplained = findings.times === 0 && property.whyUnexercised !== undefined
-    const whyUnexercised = isExplained ? this.#monitors.cases[id]?.whyUnexercised : undefined
-    return [{ ...skipped, ...findings.result, ...(whyUnexercised === undefined ? {} : { whyUnexercised }) }]
+      .map((verdict) => this.writers.applyTo(this.fieldDoubts.applyTo(verdict)))
+      .concat(this.#hasServersObjects ? this.#incomplete.verdict(allowances) : [])
   }
 }

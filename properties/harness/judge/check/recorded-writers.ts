@@ -10,6 +10,7 @@ import { equal } from "#model/objects/equality.ts"
 import { isChange } from "#properties/framework/history.ts"
 import type { BrokenAt } from "#properties/harness/engine/check/violation.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
+import type { Verdict } from "#properties/harness/judge/check/verdict.ts"
 
 type Entry = NonNullable<ApiObject["metadata"]["managedFields"]>[number]
 type Fields = Readonly<Record<string, unknown>>
@@ -96,6 +97,13 @@ export class RecordedWriters {
     if (!isUsualForOthers(object, previous)) return false
     this.#unattributed.set(id, (this.#unattributed.get(id) ?? 0) + 1)
     return true
+  }
+
+  /** A property that such a write may have violated is not *held*. */
+  applyTo(verdict: Verdict): Verdict {
+    if (verdict.verdict !== "held" || !this.#unattributed.has(verdict.id)) return verdict
+    const reason = "the client of a write that could violate it is unknown"
+    return { ...verdict, times: 0, verdict: "not judged", lacks: "a decision", reason }
   }
 
   get notes(): ReadonlyArray<string> {

@@ -126,6 +126,9 @@ describe("a user's write", () => {
     const recording = scratch.write(records)
     expect(await judged(recording)).toMatchObject({
       verdict: "held",
+      verdicts: expect.arrayContaining([
+        expect.objectContaining({ id: "replica-set.writes-match-cache", verdict: "not judged" })
+      ]),
       notes: [expect.stringContaining("unknown client")]
     })
 

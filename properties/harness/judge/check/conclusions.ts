@@ -1,0 +1,102 @@
+/** Decides the verdict of each chart and property, from what was found and from what the input lacked. */
+import type { AnyStateMachine } from "xstate"
+import type { Property } from "#properties/framework/property.ts"
+import { isSource, type Need, needsOf, sourceOf } from "#properties/framework/required-events.ts"
+import type { CaseCounts } from "#properties/harness/engine/check/cases.ts"
+import {
+  endsInGap,
+  simulatorOnly,
+  type Skip,
+  skipFor,
+  skipForIncomplete
+} from "#properties/harness/engine/check/needs.ts"
+import { conformsTo } from "#properties/harness/engine/check/violation.ts"
+import type { Findings } from "#properties/harness/judge/check/findings.ts"
+import type { Verdict } from "#properties/harness/judge/check/verdict.ts"
+
+export interface PropertyCheck {
+  readonly property: Property
+  readonly needs: ReadonlyArray<Need>
+  readonly findings: Findings
+  /** False once the current segment lacks one of its needs: what its monitor says after that is ignored. */
+  isActive: boolean
+  /** A need that some segment lacked. */
+  lacked: Need | undefined
+  /** True if it was active when the input ended, which is when liveness is checked. */
+  wasActiveAtEnd: boolean
+  isUndecided: boolean
+}
+
+export interface Evidence {
+  readonly metNeeds: ReadonlySet<Need>
+  /** The resources of which the input has only some objects. */
+  readonly partial: ReadonlySet<string>
+  readonly checks: ReadonlyMap<Property, PropertyCheck>
+  readonly leftOut: ReadonlyMap<Property, Skip>
+  /** By resource: a field that some of its objects lack. */
+  readonly missingFields: ReadonlyMap<string, string>
+  readonly cases: CaseCounts
+}
+
+/** A safety property of a single resource, without times, compares the versions of one object at a time. */
+export const isLocal = (property: Property): boolean => {
+  const [need, other] = [...needsOf(property), ...(property.optional ?? [])]
+  return property.kind === "always" && need !== undefined && other === undefined && !isSource(need)
+}
+
+const needsOfChart = ({ events }: AnyStateMachine): ReadonlyArray<Need> => [
+  ...new Set((events as ReadonlyArray<string>).filter((event) => !event.startsWith("xstate.")).map(sourceOf))
+]
+
+export const chartVerdict = (
+  name: string,
+  chart: AnyStateMachine,
+  findings: Findings,
+  metNeeds: ReadonlySet<Need>
+): Verdict => {
+  const about = { id: name, says: conformsTo(name), name, kind: "chart", invariants: [] } as const
+  if (findings.times > 0 || !findings.isEmpty) return { ...about, ...findings.result }
+  const unmet = needsOfChart(chart).filter((need) => !metNeeds.has(need))
+  return { ...about, times: 0, verdict: "not judged", ...skipFor(unmet) }
+}
+
+/** A property can do without an optional resource, but a part of one would mislead it. */
+const unmetNeedsOf = (property: Property, { metNeeds, partial }: Evidence): ReadonlyArray<Need> => [
+  ...needsOf(property).filter((need) => !metNeeds.has(need) && !(partial.has(need) && isLocal(property))),
+  ...(property.optional ?? []).filter((need) => partial.has(need))
+]
+
+/** Why a property without a violation is not *held*, if it is not. */
+const doubtOf = (
+  check: PropertyCheck,
+  { missingFields }: Evidence
+): Pick<Verdict, "lacks" | "reason" | "whyUnexercised"> | undefined => {
+  const { findings, isUndecided, lacked, property, wasActiveAtEnd } = check
+  const field = missingFields.get(lacked ?? "")
+  if (field !== undefined) return { ...skipFor([lacked!]), reason: `some ${lacked} lack ${field}` }
+  if (isUndecided) return { lacks: "a decision", reason: "the check was inconclusive" }
+  if (property.kind === "sometimes") {
+    const reason = "no event reached its condition"
+    return findings.times > 0 ? undefined : { lacks: "a case", reason, whyUnexercised: reason }
+  }
+  if (wasActiveAtEnd || (property.kind === "always" && findings.times > 0)) return undefined
+  if (lacked !== undefined) return skipForIncomplete(lacked)
+  return property.kind === "always" ? undefined : endsInGap
+}
+
+export const propertyVerdict = (property: Property, evidence: Evidence): Verdict => {
+  const { id, invariants, kind, name, says } = property
+  const skipped = { id, says, name, kind, invariants, times: 0, verdict: "not judged" } as const
+  const unmet = unmetNeedsOf(property, evidence)
+  if (unmet.length > 0) return { ...skipped, ...skipFor(unmet) }
+
+  const check = evidence.checks.get(property)
+  if (check === undefined) return { ...skipped, ...(evidence.leftOut.get(property) ?? simulatorOnly) }
+  const { findings } = check
+  const doubt = findings.isEmpty ? doubtOf(check, evidence) : undefined
+  if (doubt !== undefined) return { ...skipped, ...doubt }
+
+  const isExplained = findings.times === 0 && property.whyUnexercised !== undefined
+  const whyUnexercised = isExplained ? evidence.cases[id]?.whyUnexercised : undefined
+  return { ...skipped, ...findings.result, ...(whyUnexercised !== undefined && { whyUnexercised }) }
+}
