@@ -98,18 +98,20 @@ describe("the collector", () => {
 })
 
 it("a pod may be deleted long after its removal only in a pass that has many pods", () => {
-  const deletedAfter = (others: number, wait_ms: number) => {
+  const deletedAfter = (others: number, wait_ms: number, areLive = false) => {
     const commits = new Commits()
     const terminating = (name: string) => {
       const pod = podOf(name, name)
       return { ...pod, metadata: { ...pod.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } }
     }
     const names = [...Array.from({ length: others }, (_, index) => `other-${index}`), "web"]
-    const created = names.map((name) => commits.put(0, "pods", terminating(name)))
+    const created = names.map((name) =>
+      commits.put(0, "pods", areLive && name !== "web" ? podOf(name, name) : terminating(name)))
     const removed = commits.drop(1, "pods", terminating("web"))
     return broken(forces, [[-1, "world", { type: "run.started" }], ...created, removed, deletes(wait_ms)])
   }
   expect(deletedAfter(300, 30_000)).toBeUndefined()
   expect(deletedAfter(300, 50_000)).toContain("no view allows")
+  expect(deletedAfter(300, 30_000, true)).toContain("no view allows")
   expect(deletedAfter(3, 30_000)).toContain("no view allows")
 })

@@ -177,3 +177,39 @@ it("a pod that stops slowly after its deletion does not excuse a late admission"
   expect(ifLateBy(2_000)).toBeUndefined()
   expect(ifLateBy(60_000)).toContain("neither admitted nor rejected")
 })
+
+it("an eviction delays admissions only if a critical pod has waited during it", () => {
+  const pressure = {
+    id: 1,
+    at_ms: 30_000,
+    type: "machine.pressure",
+    machine: "worker-1",
+    resource: "memory",
+    level: "hard",
+    duration_ms: 20_000
+  }
+  const p = {
+    ...withMain({ lifecycle: { postStart: { sleep: { seconds: 120 } } } }),
+    terminationGracePeriodSeconds: 120
+  }
+  const delayedUntil_ms = (spec: object): number => {
+    const events = runOf(
+      { p },
+      70_000,
+      [pressure],
+      [creation(60_000, "q", { ...withMain({}), nodeName: "worker-1", ...spec })]
+    )
+    const history = new History()
+    const waits = history.part(Waits)
+    for (const line of events.lines.slice(0, events("object.created", "pods").at(-1)!.seq + 1)) {
+      history.onEvent(line)
+      history.settle()
+    }
+    expect(waits.ofAdmission("worker-1")).toHaveLength(1)
+    return waits.ofAdmission("worker-1")[0]!.to_ms
+  }
+  const ofCriticalPod_ms = delayedUntil_ms({ priorityClassName: "system-node-critical" })
+  expect(ofCriticalPod_ms).toBeGreaterThan(120_000)
+  expect(ofCriticalPod_ms).toBeLessThan(Infinity)
+  expect(delayedUntil_ms({})).toBeLessThan(60_000)
+})

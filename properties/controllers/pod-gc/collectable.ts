@@ -9,6 +9,7 @@ import { slow, sync_ms } from "#properties/framework/history/bounds.ts"
 import type { ClientKind } from "#properties/framework/history/clients.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
+import { keyOf } from "#model/kinds.ts"
 
 /** The 40 s quarantine on a clock that runs a quarter too fast. */
 const quarantine_ms_min = (quarantine_ms * 3) / 4 // ASSUMED
@@ -78,8 +79,19 @@ const perPod_ms = 100
 
 /** For how long the other pods of a pass can have kept the pod with this key waiting. */
 const queued_ms = (history: History, key: string): number => {
-  const sizes = Array.from(history.now.pods.history(key), ({ revision }) => history.at(revision).pods.all().length)
-  return perPod_ms * (Math.max(1, ...sizes) - 1)
+  const { pods } = history.now
+  const mayHaveBeenCollected = (other: Pod): boolean => {
+    const current = pods.get(other.metadata.uid)
+    return (
+      keyOf(other) !== key &&
+      (current === undefined || isOver(current) || current.metadata.deletionTimestamp !== undefined)
+    )
+  }
+  const sizes = Array.from(
+    pods.history(key),
+    ({ revision }) => history.at(revision).pods.all().filter(mayHaveBeenCollected).length
+  )
+  return perPod_ms * Math.max(0, ...sizes)
 }
 
 const mayCollectSince = (history: History, key: string, since_ms: number): boolean => {
