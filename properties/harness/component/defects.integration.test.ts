@@ -9,7 +9,7 @@ afterAll(() => vi.unstubAllEnvs())
 
 const check = async (...words) => {
   const flags = ["--without=controller-manager", "--shrink-seconds=0", "--jobs=1", "--json", "--out", newDirectory()]
-  const { status, stderr, stdout } = await inProcess("check", ...flags, ...words)
+  const { status, stderr, stdout } = await inProcess("check", "--spec-url=spec", ...flags, ...words)
   expect(stdout, stderr).not.toBe("")
   return { status, ...JSON.parse(stdout) }
 }

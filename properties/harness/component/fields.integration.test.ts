@@ -18,7 +18,7 @@ const check = async (accepted) => {
   }
   const manifests = [workload("small"), workload("web", { spec: { replicas: 2 }, pod })]
   writeFileSync(file, stringify({ cluster: { nodes: 1 }, manifests, accepted, steps: [{ advance: "1m" }] }))
-  const flags = ["--without=scheduler", "--jobs=1", "--json", "--out", newDirectory()]
+  const flags = ["--without=scheduler", "--jobs=1", "--spec-url=spec", "--json", "--out", newDirectory()]
   const { stderr, stdout } = await inProcess("check", ...flags, "-f", file)
   expect(stdout, stderr).not.toBe("")
   return JSON.parse(stdout).report

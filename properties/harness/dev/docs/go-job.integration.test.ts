@@ -37,7 +37,7 @@ const check = async (source, ...limit) => {
   const binary = join(directory, "job")
   expect((await inProcess("build", source, "-o", binary)).status).toBe(0)
   const flags = ["--seed", "1", ...limit, "--jobs", "1", "--shrink-seconds", "0", "--out", join(directory, "out")]
-  return inProcess("check", "--without", "job", ...flags, "--", binary)
+  return inProcess("check", "--without", "job", "--spec-url", spec, ...flags, "--", binary)
 }
 
 it("the Go Job controller is formatted, and passes every exported vector", { timeout: 900_000 }, () => {

@@ -15,7 +15,7 @@ it.each([
   { ...envtest, command: [...envtest.command.slice(0, -1), "secret", "write"] },
   {
     name: "component violated",
-    args: "check --seed 1 --runs 1 --minutes 0.5 --fail-fast --without scheduler".split(" "),
+    args: "check --seed 1 --runs 1 --minutes 0.5 --fail-fast --without scheduler --spec-url spec".split(" "),
     // An ordinary exit is allowed after a stall of the host. A panic is always a violation.
     command: ["sh", "-c", `${createSecret}; echo "panic: on purpose"; exit 2`]
   }

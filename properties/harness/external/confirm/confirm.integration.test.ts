@@ -62,7 +62,7 @@ it("the program under test keeps its place and its arguments", { timeout }, asyn
   const scenario = "examples/known-defects/stale-available-count.scenario.yaml"
   const flags = ["--only=replica-set.desired-count-reached", "--shrink-seconds=0", "--jobs=1", "--confirm", "--json"]
   const words = ["check", "--without=controller-manager", "-f", scenario, ...flags, "--out", join(directory, "own")]
-  const { stdout } = await inProcess(...words, "--", "--controllers=*,-replicaset-controller")
+  const { stdout } = await inProcess(...words, "--spec-url=spec", "--", "--controllers=*,-replicaset-controller")
   expect(JSON.parse(stdout).report.findings).toMatchObject([{ confirmation: { outcome: "confirmed" } }])
 })
 

@@ -15,14 +15,21 @@ const phrasesOf = ({ terms }: ChartSpec): RegExp => new RegExp(`(${["`[^`]+`", `
 const termNamed = ({ terms }: ChartSpec, phrase: string): string | undefined =>
   Object.keys(terms).find((term) => term.toLowerCase() === phrase.toLowerCase())
 
-/** The limits that a guard's condition names, directly or through a term. */
-export const limitsOf = (chart: ChartSpec, { requires }: GuardSpec): ReadonlyArray<string> => {
+const findLimits = (chart: ChartSpec, { requires }: GuardSpec): ReadonlyArray<string> => {
   const phrases = phrasesOf(chart)
   const named = new Set(requires.match(phrases))
   for (const phrase of named) {
     for (const inner of chart.terms[termNamed(chart, phrase) ?? ""]?.match(phrases) ?? []) named.add(inner)
   }
   return [...new Set([...named].flatMap((phrase) => limitNamed(chart, phrase.slice(1, -1)) ?? []))]
+}
+
+const limitsByGuard = new WeakMap<GuardSpec, ReadonlyArray<string>>()
+
+/** The limits that a guard's condition names, directly or through a term. Each limit's row asks for every guard. */
+export const limitsOf = (chart: ChartSpec, guard: GuardSpec): ReadonlyArray<string> => {
+  if (!limitsByGuard.has(guard)) limitsByGuard.set(guard, findLimits(chart, guard))
+  return limitsByGuard.get(guard)!
 }
 
 const linked = (links: Links, chart: ChartSpec, text: string): Content =>
