@@ -21,6 +21,8 @@ export interface Certified {
   readonly organizations?: ReadonlyArray<string>
   /** DNS names or IP addresses. */
   readonly hosts?: ReadonlyArray<string>
+  /** It may sign no other certificate, even if it is self-signed. rustls requires that of a server's certificate. */
+  readonly isLeaf?: boolean
 }
 
 const tags = { boolean: 0x01, integer: 0x02, bits: 0x03, octets: 0x04, identifier: 0x06, utf8: 0x0c, utcTime: 0x17,
@@ -57,7 +59,8 @@ const alternativeNameOf = (host: string): Buffer => {
 }
 
 const certificateFor = (
-  { name, organizations = [], hosts = [] }: Certified, privateKey: KeyObject, serial: Buffer, authority?: KeyPair
+  { name, organizations = [], hosts = [], isLeaf }: Certified,
+  privateKey: KeyObject, serial: Buffer, authority?: KeyPair
 ): KeyPair => {
   const publicKey = createPublicKey(privateKey)
   const isEcdsa = privateKey.asymmetricKeyType === "ec"
@@ -69,7 +72,7 @@ const certificateFor = (
     validity, subject, publicKey.export({ type: "spki", format: "der" }),
     der("extensions", der("sequence",
       identified("basicConstraints",
-        der("octets", der("sequence", ...authority === undefined ? [der("boolean", Buffer.of(0xff))] : []))),
+        der("octets", der("sequence", ...authority === undefined && !isLeaf ? [der("boolean", Buffer.of(0xff))] : []))),
       ...hosts.length === 0 ? []
         : [identified("subjectAltName", der("octets", der("sequence", ...hosts.map(alternativeNameOf))))])))
   const signature = der("bits", Buffer.of(0), sign(isEcdsa ? "sha256" : null, signed, authority?.key ?? privateKey))

@@ -1,3 +1,4 @@
+import { X509Certificate } from "node:crypto"
 import { once } from "node:events"
 import type { IncomingMessage } from "node:http"
 import { connect } from "node:http2"
@@ -76,4 +77,9 @@ test("a given certificate is served, and needs its key", async () => {
   const { cert: certificate, key } = await certify({ name: "given", hosts: ["127.0.0.1"] })
   expect(await http2({ ...(await started({ certificate, key })).server, certificate })).toBe(401)
   await expect(listen(0, { certificate })).rejects.toThrow("must be given together")
+})
+
+test("does not present the certificate of an authority, which clients with rustls refuse", async () => {
+  const { server } = await started({})
+  expect([server.certificate, authority.cert].map((pem) => new X509Certificate(pem).ca)).toEqual([false, true])
 })

@@ -54,7 +54,8 @@ export const listen = async (port: number, options: ListenOptions = {}): Promise
   if ((certificate === undefined) !== (options.key === undefined)) {
     throw new Error("the server's certificate and its key must be given together")
   }
-  const { cert, key } = certificate === undefined ? await certify({ name: "plimsoll", hosts: namesOf(host) })
+  const { cert, key } = certificate === undefined
+    ? await certify({ name: "plimsoll", hosts: namesOf(host), isLeaf: true })
     : { cert: certificate, key: options.key! }
   const access = new Access(options.rbac ?? true)
   const authority = clientAuthority === undefined ? await certify({ name: "plimsoll-clients" }) : undefined
