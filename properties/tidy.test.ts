@@ -148,8 +148,7 @@ describe("names", () => {
   })
   it("are all in the component table of docs/architecture.md", () => {
     const page = readFileSync(`${root}docs/architecture.md`, "utf8")
-    const links = (one: string) => `(../model/${one}.ts) | [impl](../impl/${one}.ts) |`
-    expect(components.filter((one) => !page.includes(links(one)))).toEqual([])
+    expect(components.filter((name) => !page.includes(`| \`${name}.ts\` |`))).toEqual([])
   })
   it("are kebab-case and say what they hold", () => {
     const kebab = /^([a-z0-9]+(-[a-z0-9]+)*\/)*[a-z0-9]+(-[a-z0-9]+)*(\.test|\.integration\.test|\.d)?\.tsx?$/

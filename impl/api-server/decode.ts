@@ -6,6 +6,8 @@
  * pointer in Go gets its zero value, an empty omitempty field is dropped, and quantities become canonical. A value that
  * is already canonical keeps its identity and is cached, so that the pods of one template keep sharing their parts.
  * Source: encoding/json as sigs.k8s.io/json has it; k8s.io/api types.go at v1.36 (omitempty, pointers).
+ *
+ * A JSON Schema validator cannot replace this, because it does not transform the body.
  */
 import zeroFields from "#impl/api-server/zero-fields.json" with { type: "json" }
 import { approximated, bigintOf, isLargeInteger } from "#model/objects/large-integers.ts"

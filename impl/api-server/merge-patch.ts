@@ -1,4 +1,8 @@
-/** JSON merge patch (RFC 7386) on immutable values. Spec: model/api-server.ts. */
+/**
+ * JSON merge patch (RFC 7386) on immutable values. Spec: model/api-server.ts.
+ *
+ * The available library mutates its target, and does not know the merge keys that a strategic merge patch needs.
+ */
 import { ownValue, setOwn } from "#model/objects/own.ts"
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>

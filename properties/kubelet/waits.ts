@@ -4,6 +4,16 @@
  * A wait lasts as long as the runtime's and the machine's events show, so a kubelet that idles does not lengthen it.
  * Each wait belongs to one container instance or one worker, so a static pod that returns with its uid inherits none.
  * Source: podWorkerLoop in pkg/kubelet/pod_workers.go; SyncPod and HandlePodAdditions in kubelet.go, v1.36.
+ *
+ * How long each wait lasts:
+ * - A postStart hook: from the container's start, for as long as the hook sleeps or the program takes to answer.
+ * - A preStop hook: likewise, from the decision to stop the container, and at most for the grace period.
+ * - A stop: from SIGTERM until the container exits. If the runtime goes down, until the stop can be repeated.
+ * - A pull: while the node pulls any image, if the pod lacks one.
+ * - A mount: until the pod's PVCs are mounted. For other volumes, until the runtime creates a container, or a sync
+ *   times out.
+ * - A preemption: until the victim's own waits have ended. It blocks every pod of the node.
+ * - A static pod's predecessor: until the predecessor's own waits have ended.
  */
 import type { Line } from "#model/events.ts"
 import { relistWait_ms } from "#model/limits/kubelet.ts"

@@ -5,6 +5,9 @@
  * A correct component never makes a write of the second kind. So each of its writes is also tried in the views before
  * and after it, as if it had come too early or too late, and in its own view with one field changed. The condition of
  * a state counts as the only reason when it passes a view on to a later state.
+ *
+ * This search costs time, so only one run in four does it. A condition that only postpones a sync never reaches its
+ * second target.
  */
 import type { AnyStateMachine } from "xstate"
 import type { Rule } from "#model/described.ts"

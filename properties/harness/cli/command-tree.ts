@@ -16,7 +16,7 @@ import { commandOf } from "#properties/harness/cli/dispatch.ts"
 import { flagGroupsText } from "#properties/harness/cli/mode-help.ts"
 import { verdictCommands } from "#properties/harness/cli/verdict-commands.ts"
 
-export const contributorsGroup = "For contributors"
+const contributorsGroup = "For contributors"
 
 export const plimsoll = Command.make("plimsoll").pipe(
   Command.withDescription(

@@ -1,10 +1,10 @@
-/** The flags of a command with a verdict, grouped by mode, for its help and for docs/cli.md. */
+/** The flags of a command with a verdict, grouped by mode, for its help. */
 import type { VerdictCommand } from "#properties/harness/cli/dispatch.ts"
 import type { FlagSpec, FlagSpecs } from "#properties/harness/engine/mode/mode.ts"
 import { reportFlags } from "#properties/harness/engine/mode/shared-flags.ts"
 import { flagName } from "#properties/harness/engine/report/command-text.ts"
 
-export interface FlagGroup {
+interface FlagGroup {
   readonly title: string
   readonly usage: string | undefined
   readonly rows: ReadonlyArray<{ readonly syntax: string; readonly meaning: string }>
@@ -26,7 +26,7 @@ const meaningOf = ({ choices, default: value, description }: FlagSpec): string =
   return value === undefined || typeof value === "object" ? meaning : `${meaning} (default: ${value})`
 }
 
-export const flagGroupsOf = (command: VerdictCommand): ReadonlyArray<FlagGroup> => {
+const flagGroupsOf = (command: VerdictCommand): ReadonlyArray<FlagGroup> => {
   const described = new Set<FlagSpec>()
   const groupOf = (title: string, usage: string | undefined, flags: FlagSpecs): FlagGroup => {
     const entries = Object.entries(flags)

@@ -1,6 +1,8 @@
 /**
  * Compares the search of the rules with the simulator in both directions, on generated small workloads.
  * PLIMSOLL_CASES and PLIMSOLL_SEED choose them.
+ *
+ * With fresh views, the comparison leaves out the counts in a ReplicaSet's status.
  */
 import fc from "fast-check"
 import { expect, it } from "vitest"

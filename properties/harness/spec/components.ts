@@ -20,8 +20,8 @@ export const listedComponents = (): ReadonlyArray<Listed> => {
   let group = ""
   const rows = linesOf("docs/architecture.md").flatMap((line) => {
     group = /^\| \*\*(.+?)\*\* \|/.exec(line)?.[1] ?? group
-    const [, name, covers, file] = /^\| ([\w-]+) \| (.+?) \| \[model\]\(\.\.\/(.+?)\)/.exec(line) ?? []
-    return name === undefined ? [] : [{ name, group, covers: covers!, file: file! }]
+    const [, name, covers, file] = /^\| ([\w-]+) \| (.+?) \| `([\w/-]+\.ts)`/.exec(line) ?? []
+    return name === undefined ? [] : [{ name, group, covers: covers!, file: `model/${file}` }]
   })
   return [...rows, ...acrossComponents]
 }

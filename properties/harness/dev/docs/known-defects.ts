@@ -2,7 +2,7 @@
  * Writes the table of known defects in docs/bugs-found.md. The last column stays as it is, unless
  * `npm run known-defects -- --play [NAME…]` plays the scenarios on Kubernetes.
  */
-import { readFileSync, writeFileSync } from "node:fs"
+import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { Effect } from "effect"
 import { playDefect } from "#properties/harness/dev/differential/play-defect.ts"
 import { buildKubernetes } from "#properties/harness/external/confirm/build.ts"
@@ -30,8 +30,12 @@ const playedIn = (text: string): Played => {
   return { version, cells: new Map(cells) }
 }
 
+/** A defect that no scenario can express has a saved input instead. */
+const exampleOf = (name: string): string =>
+  existsSync(packageFile(`examples/known-defects/${name}.input.json`)) ? `${name}.input.json` : `${name}.scenario.yaml`
+
 const rowOf = ({ isSimulated, name, says, source, upstream }: KnownDefect, shown = "Not played"): string => {
-  const link = `[\`${name}\`](../properties/known-defects/${name}.ts)${isSimulated ? "" : " †"}`
+  const link = `[\`${name}\`](../examples/known-defects/${exampleOf(name)})${isSimulated ? "" : " †"}`
   const symptom = says.charAt(0).toUpperCase() + says.slice(1)
   const code = source.includes("#") ? source : `\`${source}\``
   const origin = upstream === undefined ? code : `${code}; ${upstream}`

@@ -25,22 +25,37 @@ const anchorsOf = (file: string) => {
   const slugger = new Slugger()
   return tokens(read(file), "heading").map(({ text }) => slugger.slug(text))
 }
-const brokenLinks = (page: string, text: string) => tokens(text, "link").map(({ href }) => href).filter((href) => {
+
+/** The files that npm installs, apart from the build. npm adds the last two to `files`. */
+const shipped = globSync([...JSON.parse(read("package.json")).files, "README.md", "LICENSE"],
+  { cwd: packageFile("."), ignore: "dist" })
+const isShipped = (path: string) => shipped.some((file) => file === path || file.startsWith(`${path}/`))
+
+const linksIn = (text: string) => [...tokens(text, "link"), ...tokens(text, "image")].map(({ href }) => href)
+const brokenLinks = (page: string, text: string) => linksIn(text).filter((href) => {
   if (/^[a-z]+:/.test(href)) return false
   const [path, anchor] = href.split("#")
   const target = path === "" ? page : posix.join(posix.dirname(page), path)
-  return !existsSync(packageFile(target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor))
+  return !isShipped(target) || (anchor !== undefined && !anchorsOf(target).includes(anchor))
 })
+
+/** A path with a placeholder, such as X.ts, has a capital letter and is not checked. */
+const missingPaths = (text: string) => tokens(text, "codespan").map((span) => span.text)
+  .filter((path) => /^(model|impl|properties|traces|examples)\/[a-z\d/.-]*$/.test(path))
+  .filter((path) => !existsSync(packageFile(path)))
 
 const manual = globSync("docs/*.md", { cwd: packageFile(".") }).toSorted()
 
 describe("links", () => {
-  it.each(["README.md", "CHANGELOG.md", ...manual])("of %s resolve", (page) => {
+  it.each(shipped.filter((file) => file.endsWith(".md")))("of %s resolve in the package", (page) => {
     expect(brokenLinks(page, read(page))).toEqual([])
   })
   it("to a missing file or heading are detected", () => {
     expect(brokenLinks("docs/simulator.md", "[a](none.md) [b](#none) [c](#faults) [d](../README.md#none)"))
       .toEqual(["none.md", "#none", "../README.md#none"])
+  })
+  it("to a file that only a checkout has are detected", () => {
+    expect(brokenLinks("README.md", "[a](impl/kubelet.ts) [b](model/charts)")).toEqual(["impl/kubelet.ts"])
   })
   it("of the README lead to every page", () => {
     const linked = tokens(read("README.md"), "link").map(({ href }) => href)
@@ -48,10 +63,15 @@ describe("links", () => {
   })
 })
 
-it("the README's excerpts stand in the files that they name", () => {
-  const excerpts = tokens(read("README.md"), "code").filter(({ lang }) => lang === "typescript")
+it("the paths in the manual exist in a checkout", () => {
+  expect(missingPaths("`impl/kubelet.ts` `impl/none.ts`")).toEqual(["impl/none.ts"])
+  expect(manual.flatMap((page) => missingPaths(read(page)))).toEqual([])
+})
+
+it.each(["README.md", "docs/own-design.md"])("the excerpts in %s stand in the files that they name", (page) => {
+  const excerpts = tokens(read(page), "code").filter(({ lang }) => lang === "typescript")
   const flat = (text: string) => text.replace(/\s+/g, " ")
-  expect(excerpts).toHaveLength(1)
+  expect(excerpts).not.toEqual([])
   for (const [first, ...code] of excerpts.map(({ text }) => text.split("\n"))) {
     expect(flat(read(first.slice("// ".length)))).toContain(flat(code.join("\n")))
   }
@@ -79,7 +99,6 @@ describe("the manual", () => {
   it.each([
     ["examples/vitest/cluster.test.ts", "library"], ["examples/scope/scope.ts", "library"],
     ["examples/scenario/lost-node.scenario.yaml", "scenarios"], ["examples/scenario/scenario.test.ts", "library"],
-    ["examples/scope/operator.ts", "own-design"],
     ["examples/scope/lock.ts", "model-checking"], ["examples/own-trace.ndjson", "own-implementation"]
   ])("shows %s as it is", (file, page) => {
     expect(read(`docs/${page}.md`)).toContain(read(file))

@@ -8,8 +8,12 @@ import { Random } from "#properties/harness/engine/generators/directed/random.ts
 import { focusAreaNames } from "#properties/harness/engine/generators/focus-area-names.ts"
 
 /**
- * Shares of all work. At first the runs about components get most of it, because the others found no planted bug that
- * they missed (docs/performance.md). The later shares are ASSUMED: a long campaign needs more kinds of input.
+ * Shares of all work. Early in a campaign the runs about components get most of it, because the other kinds found no
+ * planted bug that they missed. The later shares are ASSUMED: a long campaign needs more kinds of input.
+ *
+ * Measured with 0.5.0 on every third planted bug: runs about the bug's component found 23 of 34 within 7 CPU seconds
+ * each. The 23 bugs that took over a second or were missed got 3 seconds of each other kind. Runs of the whole cluster
+ * found 3 of them, the corpus 1, and variations of the component's suite 5.
  */
 const earlyShares = { example: 0.015, variation: 0.015, numbered: 0.12, components: 0.85 }
 const laterShares = { example: 0.07, variation: 0.07, numbered: 0.19, components: 0.67 }

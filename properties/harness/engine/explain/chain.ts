@@ -1,6 +1,15 @@
 /**
  * The chain of what waits for what, from an object down to the steps and faults at its root. It is for display: no
  * verdict depends on it.
+ *
+ * A link's `basis` says where it comes from:
+ * - goal: what the object lacks. An owner waits for its dependents that lack something.
+ * - rule: a condition that postpones the controller's next write, or an earlier write that violated a rule.
+ * - work: the work that a component owes by its specification.
+ * - obstacle: the table of obstacles.
+ * - status, event: the object's own status; a request, probe or write in the trace.
+ * - step, fault: the root.
+ * - unknown: no further link is known.
  */
 import { controllerOf } from "#model/controller.ts"
 import { objectText } from "#model/difference.ts"

@@ -1,4 +1,8 @@
-/** The kubelet rig and the scheduler rig: life-cycle runs in a cluster that has only what their component needs. */
+/**
+ * The kubelet rig and the scheduler rig: life-cycle runs in a cluster that has only what their component needs.
+ *
+ * Controllers have no rig, because a rig finds their planted bugs no sooner.
+ */
 import type { Rig } from "#model/events/run.ts"
 import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
 
