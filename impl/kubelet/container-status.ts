@@ -74,6 +74,7 @@ const statusOfRuns = (input: StatusInput, { image, name }: Container): Container
   const [latest, ...older] = runsOf(view, name)
   // Skip instances that were created but never started.
   const before = older.find(({ state }) => state === "exited")
+  // Deviates: A started container loses its lastState once the runtime has removed the earlier instance.
   const last = before !== undefined ? { lastState: terminatedOf(before) }
     : latest?.state === "created" ? lastReported(pod, name) : { lastState: {} }
   // Deviates: Images have no digest, so container statuses report none.
