@@ -69,6 +69,16 @@ const tinyMemory: Gap = {
   when: ({ memory }: Limits) => /^[1-9]\d{0,4}m?$/.test(String(memory))
 }
 
+/** Each DeviceClass is an extended resource with this prefix (ResourceDeviceClassPrefix; DRAExtendedResource). */
+const deviceClassResource: Gap = {
+  decides: "scheduling",
+  says: "A resource with the prefix deviceclass.resource.kubernetes.io/ gets no device",
+  isStricter: true,
+  unspecifiedFor: ["scheduler", "kubelet"],
+  affectsOthers: true,
+  when: (limits: Limits) => Object.keys(limits).some((name) => name.startsWith("deviceclass.resource.kubernetes.io/"))
+}
+
 const tcpHook: Gap = {
   decides: "start",
   says: "A hook with tcpSocket opens a connection, where a real kubelet fails it",
@@ -117,7 +127,7 @@ export const containerFields: Table = {
   },
   ResourceRequirements: {
     claims: noEffect("The field only selects among the pod's resourceClaims, which have a row"),
-    limits: except(modelled("api-server", "kubelet"), ephemeralStorage, tinyMemory),
+    limits: except(modelled("api-server", "kubelet"), ephemeralStorage, tinyMemory, deviceClassResource),
     requests: resources
   },
   SecurityContext: {

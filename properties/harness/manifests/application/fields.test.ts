@@ -67,6 +67,15 @@ describe("check -f", () => {
     expect(report.claims.find(({ id }) => id === "app.pod-scheduled").status).toBe("not exercised")
   })
 
+  it("is inconclusive about a DeviceClass as an extended resource, but not about another resource", async () => {
+    const asking = (name) => {
+      const deployment = web({ containers: [{ ...containers[0], resources: { limits: { [name]: 1 } } }] })
+      return check([deployment], "--cluster", written(withCards(2)))
+    }
+    expectInconclusive(await asking("deviceclass.resource.kubernetes.io/gpu.example.com"), "resources.limits")
+    expect((await asking("example.com/gpu")).findings).toMatchObject([{ property: "app.pod-scheduled" }])
+  })
+
   it("finds a missing ResourceClaimTemplate", async () => {
     const report = await check([web(devices)])
     expect(report.exitCode).toBe(2)
