@@ -24,3 +24,5 @@ export const podsAt = (...ordinals: ReadonlyArray<number>): Counts => [
 
 export const runs = (name: string, image: string): Counts =>
   counted("pods", 1, { metadata: { name }, spec: { containers: [{ image }] } })
+
+export const terminating = (count: number): Counts => counted("pods", count, { metadata: { deletionTimestamp: {} } })
