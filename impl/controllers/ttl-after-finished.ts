@@ -22,12 +22,12 @@ type OwnParts = Pick<Parts, "live">
 const finishedCondition = ({ status }: Job) => status.conditions?.find(({ status: is, type }) =>
   is === "True" && (type === "Complete" || type === "Failed"))
 
-/** Time until the Job expires. Undefined if it has no TTL, is unfinished or is already terminating. */
+/** Time until the Job expires. Undefined if it has no TTL or no finish time, or is already terminating. */
 const ttlRemaining_ms = (job: Job, wall_ms: number): number | undefined => {
   const { metadata: { deletionTimestamp }, spec: { ttlSecondsAfterFinished } } = job
-  const end = finishedCondition(job)
-  if (ttlSecondsAfterFinished === undefined || deletionTimestamp !== undefined || end === undefined) return undefined
-  return millisOf(end.lastTransitionTime!) + ttlSecondsAfterFinished * 1_000 - wall_ms
+  const finishedAt = finishedCondition(job)?.lastTransitionTime
+  if (ttlSecondsAfterFinished === undefined || deletionTimestamp !== undefined || !finishedAt) return undefined
+  return millisOf(finishedAt) + ttlSecondsAfterFinished * 1_000 - wall_ms
 }
 
 const act = (
