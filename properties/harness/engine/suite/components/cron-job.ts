@@ -1,7 +1,7 @@
 /** The cases of the CronJob controller. No outcome depends on the time of day at which a case begins. */
 import { after, kept, labelled, remove } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
-import { history } from "#properties/harness/engine/suite/components/cron-job/history.ts"
+import { history, terminatingInList } from "#properties/harness/engine/suite/components/cron-job/history.ts"
 import { schedules } from "#properties/harness/engine/suite/components/cron-job/schedules.ts"
 import {
   active,
@@ -114,5 +114,5 @@ export const cronJobSuite: Suite = {
   prefix: "cron-job",
   process: controllerManager,
   subject: resource,
-  groups: { schedules, history, watches }
+  groups: { schedules, history, watches, "expired-watches": [terminatingInList] }
 }

@@ -12,6 +12,7 @@ import {
   remove
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Suite } from "#properties/harness/engine/suite/case.ts"
+import { failingRead } from "#properties/harness/engine/suite/components/shared/failing-requests.ts"
 import { touch } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   change,
@@ -36,6 +37,21 @@ const finishing = (ttlSecondsAfterFinished?: number, name = "work", podSpec = qu
 const withLifetime = (ttlSecondsAfterFinished: number | null): SessionStep =>
   change("jobs", "work", { ttlSecondsAfterFinished })
 const jobCount = (count: number): Counts => counted("jobs", count)
+
+/** No controller runs the Job, so the case chooses when it has failed. */
+const managedByOther = (ttlSecondsAfterFinished: number): SessionStep =>
+  create(
+    "jobs",
+    named("work", { spec: { ttlSecondsAfterFinished, managedBy: "example.com/other", template: { spec: endless } } })
+  )
+const failedAt = (lastTransitionTime: string | null): SessionStep =>
+  patchStatus("jobs", "work", {
+    startTime: longAgo,
+    conditions: ["FailureTarget", "Failed"].map((type) => ({ type, status: "True", lastTransitionTime }))
+  })
+
+/** The cache still has the Job as it was before the change when its lifetime ends. */
+const lateWatch = [heldWatch(controllerManager, "jobs", 20_000)]
 
 const expiring: WatchedObject = { says: "A Job with a lifetime", given: [], creation: finishing(12), lasts_ms: 12_000 }
 
@@ -80,26 +96,17 @@ export const ttlSuite: Suite = {
       },
       {
         name: "A Job that another controller manages is deleted if it failed long ago",
-        given: [
-          create(
-            "jobs",
-            named("work", {
-              spec: { ttlSecondsAfterFinished: 3_600, managedBy: "example.com/other", template: { spec: endless } }
-            })
-          )
-        ],
-        when: [
-          patchStatus("jobs", "work", {
-            startTime: longAgo,
-            conditions: ["FailureTarget", "Failed"].map((type) => ({
-              type,
-              status: "True",
-              lastTransitionTime: longAgo
-            }))
-          })
-        ],
+        given: [managedByOther(3_600)],
+        when: [failedAt(longAgo)],
         ends: jobCount(0)
       },
+      ...Object.entries({ "has no time": null, "lies in the future": "2100-01-01T00:00:00Z" }).map(([says, time]) => ({
+        name: `A Job whose end ${says} is deleted only when that is corrected`,
+        given: [managedByOther(0)],
+        when: [failedAt(time), after(20_000, failedAt(longAgo))],
+        timeline: firstBetween(19_000, 32_000, jobCount(0)),
+        ends: jobCount(0)
+      })),
       {
         name: "An expired Job stays until its pod is gone",
         given: [finishing()],
@@ -116,9 +123,31 @@ export const ttlSuite: Suite = {
         name: "A Job's lifetime is removed, and the watch shows that only after it would have ended",
         given: [finishing(12)],
         when: [withLifetime(null)],
-        faults: [heldWatch(controllerManager, "jobs", 20_000)],
+        faults: lateWatch,
         needsNoWork: true,
         ends: jobCount(1)
+      },
+      {
+        name: "A Job's end loses its time, and the watch shows that only after the Job would have expired",
+        given: [kept("job", managedByOther(14)), failedAt("{{job.metadata.creationTimestamp}}")],
+        when: [failedAt(null)],
+        faults: lateWatch,
+        needsNoWork: true,
+        ends: jobCount(1)
+      },
+      {
+        name: "One of two Jobs is deleted, and the watch shows that only after both have expired",
+        given: [finishing(12), finishing(14, "other")],
+        when: [remove("jobs", "work", { propagationPolicy: "Background" })],
+        faults: lateWatch,
+        ends: jobCount(0)
+      },
+      {
+        name: "The read before the deletion of a Job fails once",
+        given: [finishing()],
+        when: [withLifetime(0)],
+        faults: [failingRead("jobs")],
+        ends: jobCount(0)
       }
     ],
     watches: [

@@ -1,40 +1,27 @@
 /** The cases about which Jobs a CronJob counts as its own, records and keeps. */
-import { kept, labelled, patch, type Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
+import { after, type Fields, held, kept, labelled, patch, released, remove, type Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation } from "#properties/harness/engine/suite/case.ts"
-import {
-  active,
-  changed,
-  cronJob,
-  edit,
-  endless,
-  firstJob,
-  forbidding,
-  hasJob,
-  jobOfUser,
-  jobs,
-  quick,
-  resource,
-  started,
-  withStatus
-} from "#properties/harness/engine/suite/components/cron-job/steps.ts"
-import {
-  controlledByOther,
-  creations,
-  otherOwner
-} from "#properties/harness/engine/suite/components/shared/workloads.ts"
-import { change, counted, disown, exiting, patchStatus } from "#properties/harness/engine/suite/objects.ts"
+import { active, changed, cronJob, edit, endless, firstJob, forbidding, hasJob, jobOfUser, jobs, onlySecond, quick, resource, started, suspendedAfter, withStatus } from "#properties/harness/engine/suite/components/cron-job/steps.ts"
+import { controlledByOther, creations, otherOwner } from "#properties/harness/engine/suite/components/shared/workloads.ts"
+import { change, controllerManager, counted, disown, exiting, patchStatus } from "#properties/harness/engine/suite/objects.ts"
+import { expiredWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const suspended = kept("cron", cronJob({ suspend: true, successfulJobsHistoryLimit: 1 }))
 const longAgo = "2020-01-01T00:00:00Z"
+const managedByOther = { managedBy: "example.com/other" }
+const inBackground = { propagationPolicy: "Background" }
 
 /** No controller runs the Job, so the case chooses its start time. */
-const failedJob = (name: string, startTime: string): Steps => [
-  jobOfUser(name, endless, { managedBy: "example.com/other" }),
+const failedJob = (name: string, startTime: string | null, spec: Fields = {}): Steps => [
+  jobOfUser(name, endless, { ...managedByOther, ...spec }),
   patchStatus("jobs", name, {
     startTime,
     conditions: ["FailureTarget", "Failed"].map((type) => ({ type, status: "True" }))
   })
 ]
+
+/** Only such a Job may finish without a start time. */
+const neverStarted = { suspend: true, completions: 0 }
 
 export const history: ReadonlyArray<Situation> = [
   {
@@ -101,5 +88,51 @@ export const history: ReadonlyArray<Situation> = [
     ],
     when: [edit({ failedJobsHistoryLimit: 0 })],
     ends: [...["theirs", "stray"].flatMap(hasJob), ...counted("jobs", 2)]
+  },
+  {
+    name: "Jobs that finished without a start time count as the newest",
+    given: [
+      kept("cron", cronJob({ suspend: true, failedJobsHistoryLimit: 6 })),
+      ...["a", "b", "c"].flatMap((name) => [
+        ...failedJob(name, null, neverStarted),
+        ...failedJob(`${name}-started`, longAgo)
+      ])
+    ],
+    when: [edit({ failedJobsHistoryLimit: 3 })],
+    ends: [...["a", "b", "c"].flatMap(hasJob), ...counted("jobs", 3)]
+  },
+  changed(
+    "A Job that has lost its owner is deleted, and the next one starts",
+    forbidding,
+    [jobs, disown("jobs", firstJob), after(2_000, remove("jobs", firstJob, inBackground))],
+    { ends: [...started(1), ...active(1)] }
+  ),
+  {
+    name: "The running Job of a deleted CronJob does not hold up that of a namesake",
+    given: [...forbidding, after(66_000, jobs), patch("jobs", firstJob, { metadata: held })],
+    when: [
+      remove(resource, "tick", inBackground),
+      ...forbidding,
+      suspendedAfter(72_000),
+      patch("jobs", firstJob, released)
+    ],
+    ends: [...onlySecond, ...active(1)]
   }
 ]
+
+export const terminatingInList: Situation = {
+  name: "The success of a Job is recorded although a new list first shows the Job as terminating",
+  given: [suspended, ...failedJob("unchanged", longAgo)],
+  when: [
+    jobOfUser("manual", endless, managedByOther),
+    patch("jobs", "manual", { metadata: held }),
+    patchStatus("jobs", "manual", {
+      startTime: longAgo,
+      completionTime: longAgo,
+      conditions: ["SuccessCriteriaMet", "Complete"].map((type) => ({ type, status: "True" }))
+    }),
+    remove("jobs", "manual", inBackground)
+  ],
+  faults: [expiredWatch(controllerManager, "jobs")],
+  ends: [...withStatus({ lastSuccessfulTime: longAgo }), ...hasJob("unchanged")]
+}

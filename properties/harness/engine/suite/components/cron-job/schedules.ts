@@ -1,12 +1,15 @@
 /** The cases about when a CronJob starts a Job. */
-import { after, type Fields, held, patch, remove } from "#properties/harness/engine/generators/sessions/steps.ts"
+import { after, type Fields, held, kept, patch, remove } from "#properties/harness/engine/generators/sessions/steps.ts"
 import { caseId, type Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   active,
+  changed,
   cronJob,
   edit,
   endless,
   firstJob,
+  forbidding,
+  jobOfUser,
   jobs,
   none,
   onlySecond,
@@ -16,6 +19,7 @@ import {
   suspendedAfter,
   withStatus
 } from "#properties/harness/engine/suite/components/cron-job/steps.ts"
+import { failingRead } from "#properties/harness/engine/suite/components/shared/failing-requests.ts"
 import { quotaOf } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   change,
@@ -121,6 +125,15 @@ export const schedules: ReadonlyArray<Situation> = [
     ]
   },
   {
+    // Kubernetes takes the hour between the first two times for the period, and so overlooks them all.
+    ...overdue(
+      "An irregular schedule whose first two missed times are close starts at most one Job",
+      { schedule: "0 3,4 29 2 *", timeZone: "Etc/UTC" },
+      atMost(started(1))
+    ),
+    needsNoWork: true
+  },
+  {
     name: "A Job starts at the full minute",
     given: [cronJob({ schedule: "* * * * *", timeZone: "Asia/Kolkata" }), suspendedAfter(70_000)],
     ends: [...atLeast(started(1)), ...atMost(started(2))]
@@ -135,6 +148,7 @@ export const schedules: ReadonlyArray<Situation> = [
     given: [cronJob({ concurrencyPolicy: "Replace" })],
     when: [after(115_000, jobs), suspendedAfter(55_000)],
     faults: [
+      failingRead("jobs"),
       {
         type: "request.fail",
         at_ms: 0,
@@ -149,6 +163,25 @@ export const schedules: ReadonlyArray<Situation> = [
     ],
     timeline: never(counted("jobs", 2)),
     ends: [...onlySecond, ...active(1)]
+  },
+  changed(
+    "A user replaces the running Job, and the reads that would confirm it fail once",
+    [kept("cron", forbidding[0]!)],
+    [jobs, remove("jobs", firstJob, { propagationPolicy: "Background" }), jobOfUser("manual", endless)],
+    { faults: [failingRead("jobs"), failingRead(resource)], ends: [...started(2), ...active(1)] }
+  ),
+  changed("A schedule changes to one that never matches", [cronJob()], [edit({ schedule: "0 0 30 2 *" })], {
+    needsNoWork: true,
+    ends: [...started(0), ...active(1)]
+  }),
+  {
+    name: "A CronJob is resumed while its namespace is being deleted",
+    given: [cronJob({ suspend: true })],
+    when: [after(66_000, remove("namespaces", caseId)), after(1_000, { ...edit({ suspend: false }), mayFail: true })],
+    lasts_ms: 10_000,
+    needsNoWork: true,
+    timeline: never(withStatus({ lastScheduleTime: {} })),
+    ends: [...none, ...counted(resource, 0)]
   },
   {
     name: "A CronJob has a name of 52 characters",

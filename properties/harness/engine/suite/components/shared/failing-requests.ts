@@ -1,4 +1,4 @@
-/** The fault for cases in which the cluster changes while a controller is between two writes of one task. */
+/** The faults on single requests of a controller that the derived cases lack. */
 import { type CaseFault, caseId } from "#properties/harness/engine/suite/case.ts"
 import { controllerManager } from "#properties/harness/engine/suite/objects.ts"
 import { lead_ms } from "#properties/harness/engine/suite/watch-faults.ts"
@@ -16,3 +16,16 @@ export const failingUpdates = (resource: "pods" | "nodes/status", duration_ms: n
     outcome: "error",
     duration_ms
   }))
+
+/** The first read of one object after the change fails. A controller makes such a read to check its cache. */
+export const failingRead = (resource: string): CaseFault => ({
+  type: "request.fail",
+  at_ms: -lead_ms,
+  process: controllerManager,
+  verb: "get",
+  resource,
+  namespace: caseId,
+  nth: 1,
+  outcome: "error",
+  duration_ms: 0
+})
