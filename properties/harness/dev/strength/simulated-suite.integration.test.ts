@@ -4,7 +4,7 @@ import { casesIn, suites } from "#properties/harness/engine/suite.ts"
 import { isSampled } from "#properties/harness/dev/strength/suites/generic-defects.ts"
 import { countingOccasions } from "#properties/harness/engine/bugs/generic-defects.ts"
 import { missingChanges } from "#properties/testing/watched-changes.ts"
-import { casesThatCannotFail } from "#properties/harness/dev/strength/suites/stopped.ts"
+import { casesThatCannotFail, casesWithUndeclaredWork } from "#properties/harness/dev/strength/suites/stopped.ts"
 import { PlayedFields } from "#properties/testing/played-fields.ts"
 
 it.each(suites)("the simulated $component passes its suite, which has its fields and its watches", (suite) => {
@@ -34,6 +34,27 @@ it.each(suites)("the simulated $component passes its suite, which has its fields
 
 it.each(suites)("each case that needs work fails by its outcome if $component stops at the change", (suite) => {
   expect(casesThatCannotFail(suite, casesIn(suite)).map(({ name }) => name)).toEqual([])
+})
+
+/** In these cases the simulator does work that the outcome leaves open. */
+const optionalWork = {
+  // A namesake may stay charged twice until the resync.
+  quota: /^A (pod|ConfigMap) is replaced by a namesake$/,
+  // The volume of the former PVC may stay attached.
+  attach: /^A pod's PVC is replaced by a namesake/,
+  // These outcomes do not require the condition PodScheduled.
+  scheduler: /^The (ResourceSlice|DeviceClass) of a future pod is deleted|an attribute that the first device lacks$/
+}
+
+it.each(suites)("each case that needs no work ends the same if $component stops at the change", (suite) => {
+  const names = casesWithUndeclaredWork(suite, casesIn(suite)).map(({ name }) => name)
+  expect(names.filter((name) => !optionalWork[suite.prefix]?.test(name))).toEqual([])
+})
+
+it("a wrong claim to need no work is noticed, even if the outcome does not show the work", () => {
+  const [suite] = suites
+  const wrong = { ...casesIn(suite)[0], needsNoWork: true, ends: [{ resource: "services", count: 1 }] }
+  expect(casesWithUndeclaredWork(suite, [wrong])).toHaveLength(1)
 })
 
 it("an outcome that needs no work of the component, and a field in no case, are noticed", () => {

@@ -1,9 +1,10 @@
-/** Finds the cases whose outcomes cannot fail: they are met although the component stops at the change. */
+/** Plays cases in which the component stops at the change. A case must then fail, unless it needs no work. */
 import { Effect, Struct } from "effect"
 import type { Client } from "#impl/client.ts"
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import { isNodeAgent } from "#model/events/replaceable.ts"
+import { builtInResources } from "#model/kinds/catalogue.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { withClient } from "#properties/harness/engine/bugs/generic-defects.ts"
 import { processesOf, type RunInput } from "#properties/harness/engine/generators/run-input.ts"
@@ -11,7 +12,7 @@ import { run } from "#properties/harness/engine/run.ts"
 import type { Case, Suite } from "#properties/harness/engine/suite/case.ts"
 import { inputOf, start_ms } from "#properties/harness/engine/suite/input.ts"
 import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
-import { OutcomeClaims } from "#properties/outcome/claims.ts"
+import { factSources, OutcomeClaims } from "#properties/outcome/claims.ts"
 
 type Api = Client["Service"]
 type Method = (...parameters: ReadonlyArray<unknown>) => Effect.Effect<unknown, unknown>
@@ -45,27 +46,68 @@ const faultsOf = ({ component }: Suite, { faults, safety_ms, topology }: RunInpu
 }
 
 /** The cases must share a cluster and the time of their change. No property is checked. */
-const metWhenStopped = (suite: Suite, cases: ReadonlyArray<Case>): ReadonlyArray<Case> => {
-  const stop_ms = start_ms + cases[0]!.change_ms - 1
+const claimsAfter = (suite: Suite, cases: ReadonlyArray<Case>, component: "stops" | "works"): OutcomeClaims => {
+  const stop_ms = component === "stops" ? start_ms + cases[0]!.change_ms - 1 : Infinity
   const usual = inputOf(cases, 1)
   const input = { ...Struct.omit(usual, ["isSuite"]), safety_ms: usual.safety_ms + rest_ms, healed_ms: 0 }
+  const faults = component === "stops" ? faultsOf(suite, input, stop_ms) : input.faults
   const claims = new OutcomeClaims()
   const parts = withClient(suite.component, (client) => stoppable(client, () => claims.facts.now_ms >= stop_ms))
   const listen = (line: Line): void => claims.onEvent(line)
-  const { broken } = run({ ...input, faults: faultsOf(suite, input, stop_ms) }, { properties: [], parts, listen })
+  const { broken } = run({ ...input, faults }, { properties: [], parts, listen })
   if (broken !== undefined) throw new Error(broken.message)
-  // A claim with a known defect counts too, since it fails under --strict.
-  const unmet = [...claims.violated, ...claims.unmetAtEnd()]
-  return cases.filter((one) => !unmet.some(({ id }) => id === one.id))
+  return claims
 }
 
-/** Omits the derived cases, which inherit their outcomes, and those that need no work. */
-export const casesThatCannotFail = (suite: Suite, cases: ReadonlyArray<Case>): ReadonlyArray<Case> => {
+/** A claim with a known defect counts too, since it fails under --strict. */
+const isMet = (one: Case, claims: OutcomeClaims): boolean =>
+  ![...claims.violated, ...claims.unmetAtEnd()].some(({ id }) => id === one.id)
+
+/** Omits the derived cases, which inherit their outcomes. */
+const runsByTime = (suite: Suite, cases: ReadonlyArray<Case>): ReadonlyArray<ReadonlyArray<Case>> => {
   const written = new Set(Object.values(suite.groups).flatMap((group) => group.map(({ name }) => name)))
-  const withWork = cases.filter(({ name, needsNoWork }) => written.has(name) && needsNoWork !== true)
   // A stopped component wakes for no change, so cases with different kinds of change can share a cluster.
-  const ungrouped = withWork.map((one) => ({ ...one, group: "" }))
-  return [...groupBy(ungrouped, ({ change_ms }) => change_ms).values()]
-    .flatMap((simultaneous) => runsOf(simultaneous, "virtual"))
-    .flatMap((together) => metWhenStopped(suite, together))
+  const ungrouped = cases.filter(({ name }) => written.has(name)).map((one) => ({ ...one, group: "" }))
+  const byTime = groupBy(ungrouped, ({ change_ms }) => change_ms)
+  return [...byTime.values()].flatMap((simultaneous) => runsOf(simultaneous, "virtual"))
+}
+
+/** The cases that need work, and whose outcomes are met without it. */
+export const casesThatCannotFail = (suite: Suite, cases: ReadonlyArray<Case>): ReadonlyArray<Case> => {
+  const withWork = cases.filter(({ needsNoWork }) => needsNoWork !== true)
+  return runsByTime(suite, withWork).flatMap((together) => {
+    const stopped = claimsAfter(suite, together, "stops")
+    return together.filter((one) => isMet(one, stopped))
+  })
+}
+
+const comparedResources = [...builtInResources, ...factSources.flatMap(({ resources }) => resources)]
+/** The fields that differ between two equally good objects: identities, addresses, times and texts. */
+const incidental = /^(name|generateName|uid|resourceVersion|managedFields|message)$|(ID|IPs?|Time|Timestamp|At)$/
+
+/** Omits the incidental fields, and ignores the order of fields and of items. */
+const essenceOf = (value: unknown): string => {
+  if (typeof value !== "object" || value === null) return JSON.stringify(value)
+  if (Array.isArray(value)) return `[${value.map(essenceOf).toSorted().join()}]`
+  const fields = Object.entries(value).filter(([key]) => !incidental.test(key))
+  const texts = fields.map(([key, field]) => `${key}:${essenceOf(field)}`)
+  return `{${texts.toSorted().join()}}`
+}
+
+const endStateOf = ({ id }: Case, { facts }: OutcomeClaims): string => {
+  const entries = comparedResources.flatMap((resource) => [...facts.of(resource).values()])
+  const objects = entries.filter(({ isDeleted }) => !isDeleted).map(({ fact }) => fact)
+  return essenceOf(
+    objects.filter(({ metadata: { name, namespace = "" } }) => name.startsWith(id) || namespace.startsWith(id))
+  )
+}
+
+/** The cases that claim to need no work, but without it miss their outcome or end in another state. */
+export const casesWithUndeclaredWork = (suite: Suite, cases: ReadonlyArray<Case>): ReadonlyArray<Case> => {
+  const withoutWork = cases.filter(({ needsNoWork }) => needsNoWork === true)
+  return runsByTime(suite, withoutWork).flatMap((together) => {
+    const stopped = claimsAfter(suite, together, "stops")
+    const working = claimsAfter(suite, together, "works")
+    return together.filter((one) => !isMet(one, stopped) || endStateOf(one, stopped) !== endStateOf(one, working))
+  })
 }

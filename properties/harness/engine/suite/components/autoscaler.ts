@@ -217,7 +217,7 @@ export const autoscalerSuite: Suite = {
         needsNoWork: true
       },
       { ...replaced({ says: "An HPA", given: [target], creation: ranging, lasts_ms: 20_000 }), ends: scaledTo(1) },
-      ...addedAndReplaced(withoutRequest).map((situation) => ({ ...situation, needsNoWork: true, ends: blocked })),
+      ...addedAndReplaced(withoutRequest).map((situation) => ({ ...situation, ends: blocked })),
       {
         ...patched(
           withoutRequest,
@@ -225,12 +225,11 @@ export const autoscalerSuite: Suite = {
           { metadata: { labels: labelled("other") } },
           { metadata: { labels: labelled("web") } }
         ),
-        needsNoWork: true,
         ends: inactive("FailedGetResourceMetric")
       },
       { ...deleted(withoutRequest), ends: scaledTo(1) },
       ...allChangesOf(definition, "gets a short name", { spec: { names: { shortNames: ["wd"] } } }).map(
-        (situation) => ({ ...situation, needsNoWork: true, ends: failsToGetScale })
+        (situation) => ({ ...situation, ends: failsToGetScale })
       )
     ]
   }

@@ -71,7 +71,7 @@ import {
   never,
   throughout
 } from "#properties/harness/engine/suite/outcomes.ts"
-import { addedAndReplaced, firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
+import { added, firstOf, replaced, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
 
 const given = [set()]
 
@@ -215,6 +215,15 @@ const tolerant = [set({}, podSpecWith({ tolerations: [{ operator: "Exists" }], t
 
 const daemonSets: Workload = { kind: "DaemonSet", resource, creation: (podSpec, spec) => set(spec, podSpec) }
 
+/** A new revision that has its owner triggers no sync. */
+const currentRevision: WatchedObject = {
+  says: "The current revision",
+  given,
+  afterwards: [touch(resource)],
+  ...firstOf(revisions, ["data", "revision"])
+}
+const keepsRevision = [...createdBefore(livePods(2)), ...hasRevision(1, "web:1")]
+
 const watches: ReadonlyArray<Situation> = [
   { name: "A DaemonSet is added", given: [], when: given, writes: [creates, reports(resource)], ends: pods(2) },
   {
@@ -249,8 +258,7 @@ const watches: ReadonlyArray<Situation> = [
     name: "A node gets a NoSchedule taint, and keeps its pod",
     given,
     when: [setTaints("NoSchedule")],
-    ends: createdBefore(livePods(2)),
-    needsNoWork: true
+    ends: [...createdBefore(livePods(2)), ...withStatus({ desiredNumberScheduled: 1, numberMisscheduled: 1 })]
   },
   { name: "A node gets a NoExecute taint", given, when: [setTaints("NoExecute")], ends: [...pods(1), ...podsOnA(0)] },
   {
@@ -297,17 +305,8 @@ const watches: ReadonlyArray<Situation> = [
   },
   ...earlyNamesakesOf(daemonSets),
   ...lifeOf(daemonSets),
-  // A new revision that has its owner triggers no sync.
-  ...addedAndReplaced({
-    says: "The current revision",
-    given,
-    afterwards: [touch(resource)],
-    ...firstOf(revisions, ["data", "revision"])
-  }).map((situation) => ({
-    ...situation,
-    needsNoWork: true,
-    ends: [...createdBefore(livePods(2)), ...hasRevision(1, "web:1")]
-  })),
+  { ...added(currentRevision), ends: keepsRevision },
+  { ...replaced(currentRevision), needsNoWork: true, ends: keepsRevision },
   { ...replaced({ says: "A pod", given, ...firstOf("pods") }), needsNoWork: true, ends: [...pods(2), ...podsOnA(1)] },
   {
     ...replaced({ says: "A Node with a pod", given: tolerant, creation: spare, isAlone: true }),

@@ -1,9 +1,47 @@
 /** The cases about which Jobs a CronJob counts as its own, records and keeps. */
-import { after, type Fields, held, kept, labelled, patch, released, remove, type Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
+import {
+  after,
+  type Fields,
+  held,
+  kept,
+  labelled,
+  patch,
+  released,
+  remove,
+  type Steps
+} from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation } from "#properties/harness/engine/suite/case.ts"
-import { active, changed, cronJob, edit, endless, firstJob, forbidding, hasJob, jobOfUser, jobs, onlySecond, quick, resource, started, suspendedAfter, withStatus } from "#properties/harness/engine/suite/components/cron-job/steps.ts"
-import { controlledByOther, creations, otherOwner } from "#properties/harness/engine/suite/components/shared/workloads.ts"
-import { change, controllerManager, counted, disown, exiting, patchStatus } from "#properties/harness/engine/suite/objects.ts"
+import {
+  active,
+  changed,
+  cronJob,
+  edit,
+  endless,
+  firstJob,
+  forbidding,
+  hasJob,
+  jobOfUser,
+  jobs,
+  onlySecond,
+  quick,
+  resource,
+  started,
+  suspendedAfter,
+  withStatus
+} from "#properties/harness/engine/suite/components/cron-job/steps.ts"
+import {
+  controlledByOther,
+  creations,
+  otherOwner
+} from "#properties/harness/engine/suite/components/shared/workloads.ts"
+import {
+  change,
+  controllerManager,
+  counted,
+  disown,
+  exiting,
+  patchStatus
+} from "#properties/harness/engine/suite/objects.ts"
 import { expiredWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const suspended = kept("cron", cronJob({ suspend: true, successfulJobsHistoryLimit: 1 }))

@@ -110,6 +110,8 @@ const availabilityOf = ({ creation, kind, resource }: Workload): ReadonlyArray<S
 
 export const ownedPodsOf = (owner: Workload): ReadonlyArray<Situation> => {
   const { creation, kind, resource } = owner
+  // The DaemonSet controller does not sync a DaemonSet that is being deleted.
+  const reportsDeletion = kind !== "DaemonSet"
   return [
     ...refusalsOf(owner),
     ...availabilityOf(owner),
@@ -144,8 +146,11 @@ export const ownedPodsOf = (owner: Workload): ReadonlyArray<Situation> => {
       given: [creation(), patch(resource, "web", { metadata: held })],
       when: [remove(resource, "web", { propagationPolicy: "Background" }), after(1_000, webPod("web-7"))],
       faults: [heldWatch(controllerManager, resource, 8_000)],
-      ends: withoutOwner("pods", 1),
-      needsNoWork: true
+      needsNoWork: !reportsDeletion,
+      ends: [
+        ...withoutOwner("pods", 1),
+        ...(reportsDeletion ? counted(resource, 1, { status: { observedGeneration: 2 } }) : [])
+      ]
     },
     {
       name: `A ${kind} whose status a user has overwritten reports it again`,

@@ -52,6 +52,14 @@ export const earlyNamesakesOf = (owner: Workload): ReadonlyArray<Situation> => {
   ]
 }
 
+const lossWhileDeleted = (owner: Workload): Pick<Situation, "ends" | "needsNoWork"> => {
+  // A Deployment's ReplicaSet is not being deleted, and so replaces the pod.
+  if (owner.kind === "Deployment") return { needsNoWork: true, ends: reportsReady(owner, 2) }
+  // The DaemonSet controller does not sync a DaemonSet that is being deleted.
+  if (owner.kind === "DaemonSet") return { needsNoWork: true, ends: creations("pods", 0) }
+  return { ends: [...creations("pods", 0), ...reportsReady(owner, 1)] }
+}
+
 const deletionsOf = (owner: Workload): ReadonlyArray<Situation> => {
   const { creation, kind, resource } = owner
   const given = [creation()]
@@ -90,9 +98,7 @@ const deletionsOf = (owner: Workload): ReadonlyArray<Situation> => {
         after(8_000, remove(resource, "web", { propagationPolicy: "Background" }))
       ],
       when: [after(8_000, webPods), removeNow("pods", nthPod(0))],
-      needsNoWork: true,
-      // A Deployment's ReplicaSet is not being deleted, and so replaces the pod.
-      ends: kind === "Deployment" ? reportsReady(owner, 2) : creations("pods", 0)
+      ...lossWhileDeleted(owner)
     }
   ]
 }
