@@ -34,6 +34,12 @@ it("each released id selects a case", () => {
   expect(released.filter((id) => !ids.has(currentId(id)))).toEqual([])
 })
 
+it("a retired case is not played, and the case that covers it is", () => {
+  const ids = new Set(all.map(({ id }) => id))
+  const retired = suites.flatMap((suite) => Object.entries(suite.retired ?? {}))
+  expect(retired.filter(([id, covering]) => ids.has(id) || !ids.has(covering))).toEqual([])
+})
+
 it("an outcome names only resources and known defects that exist", () => {
   const counts = all.flatMap(({ ends = [], timeline = [] }) => [...ends, ...timeline.flatMap((claim) => claim.counts)])
   const resources = new Set([...builtInResources, ...factSources.flatMap((source) => source.resources)])

@@ -88,7 +88,7 @@ export const casesIn = (suite: Suite): ReadonlyArray<Case> => {
   const derived = derivedCases(suite).map(({ family, feature, ...situation }) =>
     caseOf(suite, situation, { group: family, feature })
   )
-  return [...written, ...derived]
+  return [...written, ...derived].filter(({ id }) => suite.retired?.[id] === undefined)
 }
 
 /** A known defect exempts a claim only if its component is replaced, or if the simulator has the defect too. */

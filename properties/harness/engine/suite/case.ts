@@ -78,7 +78,10 @@ export interface Suite {
   readonly cluster?: Partial<Topology>
   /** The time from `given` to the change, if it is not the usual one. */
   readonly settle_ms?: number
-  /** By the id of a released case that is gone: the id of the case that covers it. */
+  /**
+   * By the id of a case that is gone: the id of the case that covers it. The suite omits such a case even if a family
+   * or a table still produces it.
+   */
   readonly retired?: Readonly<Record<string, string>>
   /** By the name of a group. */
   readonly groups: Readonly<Record<string, ReadonlyArray<Situation>>>

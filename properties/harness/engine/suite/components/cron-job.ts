@@ -20,6 +20,12 @@ import {
   started,
   suspendedAfter
 } from "#properties/harness/engine/suite/components/cron-job/steps.ts"
+import {
+  type Covered,
+  needlessExpiry,
+  needlessRestart,
+  retiredIds
+} from "#properties/harness/engine/suite/components/shared/covered.ts"
 import { missedDeletion } from "#properties/harness/engine/suite/components/shared/missed-deletion.ts"
 import { reports } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import { change, controllerManager, counted } from "#properties/harness/engine/suite/objects.ts"
@@ -109,10 +115,16 @@ const watches: ReadonlyArray<Situation> = [
   ...addedAndReplaced(startedByUser).map((situation) => ({ ...situation, ends: [...counted("jobs", 2), ...active(1)] }))
 ]
 
+const covered: ReadonlyArray<Covered> = [
+  needlessExpiry("A CronJob is deleted"),
+  needlessRestart("deletes an old Job", "A CronJob's history limit shrinks while the process is down")
+]
+
 export const cronJobSuite: Suite = {
   component: "cronjob-controller",
   prefix: "cron-job",
   process: controllerManager,
   subject: resource,
+  retired: retiredIds("cron-job", covered),
   groups: { schedules, history, watches, "expired-watches": [terminatingInList] }
 }

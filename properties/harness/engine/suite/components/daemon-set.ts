@@ -24,6 +24,11 @@ import {
   withStatus,
   workers
 } from "#properties/harness/engine/suite/components/daemon-set/steps.ts"
+import {
+  type Covered,
+  coveredOfPodOwner,
+  retiredIds
+} from "#properties/harness/engine/suite/components/shared/covered.ts"
 import { ownedPodsOf } from "#properties/harness/engine/suite/components/shared/pod-owners.ts"
 import {
   findRevisions,
@@ -318,11 +323,21 @@ const watches: ReadonlyArray<Situation> = [
 const onOwnMachines = (situations: ReadonlyArray<Situation>): ReadonlyArray<Situation> =>
   situations.map((situation) => ({ ...situation, workers }))
 
+const covered: ReadonlyArray<Covered> = [
+  ...coveredOfPodOwner(daemonSets.kind),
+  // The rollouts in which no pod becomes ready show that 1% is one pod.
+  ...["maxSurge 0 and maxUnavailable 1%", "maxSurge 1% and maxUnavailable 0"].map((limits): Covered => {
+    const name = `Two pods are rolled out with ${limits}`
+    return [name, `${name}, and no new pod becomes ready`]
+  })
+]
+
 export const daemonSetSuite: Suite = {
   component: "daemonset-controller",
   prefix: "daemon-set",
   process: controllerManager,
   subject: resource,
+  retired: retiredIds("daemon-set", covered),
   groups: {
     placement: onOwnMachines(placement),
     rollouts: onOwnMachines(rollouts),

@@ -25,6 +25,12 @@ import {
   sets,
   withStatus
 } from "#properties/harness/engine/suite/components/deployment/steps.ts"
+import {
+  type Covered,
+  coveredOfWorkload,
+  needlessRestart,
+  retiredIds
+} from "#properties/harness/engine/suite/components/shared/covered.ts"
 import { lifeOf } from "#properties/harness/engine/suite/components/shared/workload-life.ts"
 import {
   creations,
@@ -47,6 +53,8 @@ import {
 import { createdSince } from "#properties/harness/engine/suite/outcomes.ts"
 import { addedAndReplaced, firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
 
+const scaledWith = (features: string): string => `A Deployment with ${features} is scaled during a rollout`
+
 const pairs: ReadonlyArray<Situation> = pairsOf({
   "no surge": rolling(0, 1),
   minReadySeconds: { minReadySeconds: 30 },
@@ -54,7 +62,7 @@ const pairs: ReadonlyArray<Situation> = pairsOf({
   "a short progress deadline": { progressDeadlineSeconds: 32 },
   "no replicas": { replicas: 0 }
 }).map(({ fields, says }) => ({
-  name: `A Deployment with ${says} is scaled during a rollout`,
+  name: scaledWith(says),
   given: [deployment(fields)],
   when: [rollOut(), after(1_000, edit({ replicas: 3 }))],
   ends: rolledOut(3, "web:2")
@@ -173,10 +181,32 @@ const watches: ReadonlyArray<Situation> = [
   }).map((situation) => ({ ...situation, ends: rolledOut(1, "web:2") }))
 ]
 
+const covered: ReadonlyArray<Covered> = [
+  ...coveredOfWorkload("Deployment"),
+  needlessRestart("deletes an old ReplicaSet", "A Deployment's history limit shrinks while the process is down"),
+  // Without Recreate the controller reads no pod, and each of these losses only changes the status of a ReplicaSet.
+  ...[
+    "A pod is deleted gracefully",
+    "A pod is deleted gracefully, and the watch expires",
+    "A pod is deleted at once, and the watch expires",
+    "A pod fails"
+  ].map((name): Covered => [name, "A pod is deleted at once"]),
+  // The rollout in which no pod becomes ready shows how the percentages are rounded.
+  [
+    "Three pods are rolled out with maxSurge 25% and maxUnavailable 25%",
+    "Three pods are rolled out with maxSurge 25% and maxUnavailable 25%, and no new pod becomes ready"
+  ],
+  // Without minReadySeconds the rollout ends long before the deadline.
+  [scaledWith("no surge and a short progress deadline"), scaledWith("no surge and no history")],
+  [scaledWith("no history and a short progress deadline"), scaledWith("no surge and no history")],
+  [scaledWith("a short progress deadline and no replicas"), scaledWith("no history and no replicas")]
+]
+
 export const deploymentSuite: Suite = {
   component: "deployment-controller",
   prefix: "deployment",
   process: controllerManager,
   subject: resource,
+  retired: retiredIds("deployment", covered),
   groups: { rollouts, history, progress, pairs, watches }
 }

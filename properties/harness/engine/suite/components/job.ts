@@ -35,6 +35,12 @@ import {
   withCondition,
   withStatus
 } from "#properties/harness/engine/suite/components/job/steps.ts"
+import {
+  type Covered,
+  needlessExpiry,
+  needlessRestart,
+  retiredIds
+} from "#properties/harness/engine/suite/components/shared/covered.ts"
 import { creations, livePods, withoutOwner } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   controllerManager,
@@ -252,10 +258,19 @@ const watches: ReadonlyArray<Situation> = [
   }
 ]
 
+const covered: ReadonlyArray<Covered> = [
+  needlessExpiry("A Job with one pod is deleted"),
+  needlessRestart(
+    "removes the finalizer of a deleted Job's pod",
+    "A Job with one pod is deleted while the process is down"
+  )
+]
+
 export const jobSuite: Suite = {
   component: "job-controller",
   prefix: "job",
   process: controllerManager,
   subject: "jobs",
+  retired: retiredIds("job", covered),
   groups: { counting, failures, "failure-policy": failurePolicy, indexes, suspension, finalizers, pairs, watches }
 }

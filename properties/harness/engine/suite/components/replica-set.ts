@@ -14,6 +14,7 @@ import {
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import { coveredOfPodOwner, retiredIds } from "#properties/harness/engine/suite/components/shared/covered.ts"
 import { ownedPodsOf } from "#properties/harness/engine/suite/components/shared/pod-owners.ts"
 import { earlyNamesakesOf, lifeOf } from "#properties/harness/engine/suite/components/shared/workload-life.ts"
 import {
@@ -351,6 +352,7 @@ export const replicaSetSuite: Suite = {
   prefix: "replica-set",
   process: controllerManager,
   subject: "replicasets",
+  retired: retiredIds("replica-set", coveredOfPodOwner(replicaSets.kind)),
   groups: {
     replicas: [...replicasOf(replicaSets), ...statusesOf(replicaSets), byExpression, pastBurst],
     "scale-downs": [...scaleDownsOf(replicaSets), crowdedNode],
@@ -371,6 +373,7 @@ export const replicationControllerSuite: Suite = {
   prefix: "replication",
   process: controllerManager,
   subject: "replicationcontrollers",
+  retired: retiredIds("replication", coveredOfPodOwner(controllers.kind)),
   groups: {
     replicas: [...replicasOf(controllers), ...statusesOf(controllers)],
     "scale-downs": scaleDownsOf(controllers),

@@ -1,5 +1,6 @@
 /** The cases of the scheduler. Their nodes have no kubelets, and no controller taints them. */
 import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import { covered } from "#properties/harness/engine/suite/components/scheduler/covered.ts"
 import { devices } from "#properties/harness/engine/suite/components/scheduler/devices.ts"
 import { observed_ms, schedulerProcess } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
 import { namespaceSelectors } from "#properties/harness/engine/suite/components/scheduler/namespace-selectors.ts"
@@ -20,6 +21,7 @@ import { storageCapacity } from "#properties/harness/engine/suite/components/sch
 import { volumeChanges } from "#properties/harness/engine/suite/components/scheduler/volume-changes.ts"
 import { volumeFilters } from "#properties/harness/engine/suite/components/scheduler/volumes.ts"
 import { pairs, wakeUps } from "#properties/harness/engine/suite/components/scheduler/wake-ups.ts"
+import { retiredIds } from "#properties/harness/engine/suite/components/shared/covered.ts"
 import { capacity } from "#properties/harness/engine/suite/input.ts"
 
 const withStorage = (situation: Situation): Situation => ({ ...situation, cluster: { hasStorage: true } })
@@ -40,6 +42,7 @@ export const schedulerSuite: Suite = {
     ],
     disabledAdmissionPlugins: ["TaintNodesByCondition"]
   },
+  retired: retiredIds("scheduler", covered),
   groups: {
     resources,
     "pod-level-resources": podLevelResources,

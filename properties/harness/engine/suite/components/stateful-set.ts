@@ -9,6 +9,7 @@ import {
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import { coveredOfPodOwner, retiredIds } from "#properties/harness/engine/suite/components/shared/covered.ts"
 import { ownedPodsOf } from "#properties/harness/engine/suite/components/shared/pod-owners.ts"
 import {
   findRevisions,
@@ -248,6 +249,7 @@ export const statefulSetSuite: Suite = {
   prefix: "stateful-set",
   process: controllerManager,
   subject: resource,
+  retired: retiredIds("stateful-set", coveredOfPodOwner(statefulSets.kind)),
   groups: {
     ordinals,
     pods: ownedPodsOf(statefulSets),
