@@ -132,11 +132,11 @@ export const history: ReadonlyArray<Situation> = [
     given: [
       kept("cron", cronJob({ suspend: true, failedJobsHistoryLimit: 6 })),
       ...["a", "b", "c"].flatMap((name) => [
-        ...failedJob(name, null, neverStarted),
-        ...failedJob(`${name}-started`, longAgo)
+        ...failedJob(`${name}-started`, longAgo),
+        ...failedJob(name, null, neverStarted)
       ])
     ],
-    when: [edit({ failedJobsHistoryLimit: 3 })],
+    when: [5, 4, 3].map((failedJobsHistoryLimit) => after(4_000, edit({ failedJobsHistoryLimit }))),
     ends: [...["a", "b", "c"].flatMap(hasJob), ...counted("jobs", 3)]
   },
   changed(

@@ -35,7 +35,8 @@ import {
   type Counts,
   firstBetween,
   never,
-  sometime
+  sometime,
+  unlessDefect
 } from "#properties/harness/engine/suite/outcomes.ts"
 
 /** The schedule has one time before the change, and one after it. */
@@ -124,15 +125,11 @@ export const schedules: ReadonlyArray<Situation> = [
       patchStatus(resource, "tick", { lastScheduleTime: "2016-02-29T03:00:00Z" })
     ]
   },
-  {
-    // Kubernetes takes the hour between the first two times for the period, and so overlooks them all.
-    ...overdue(
-      "An irregular schedule whose first two missed times are close starts at most one Job",
-      { schedule: "0 3,4 29 2 *", timeZone: "Etc/UTC" },
-      atMost(started(1))
-    ),
-    needsNoWork: true
-  },
+  overdue(
+    "The latest missed time gets the Job although the first two are only an hour apart",
+    { schedule: "0 3,4 29 2 *", timeZone: "Etc/UTC" },
+    [...atMost(started(1)), ...unlessDefect("missed-time-overlooked", lastScheduled("02-29T04:00:00Z"))]
+  ),
   {
     name: "A Job starts at the full minute",
     given: [cronJob({ schedule: "* * * * *", timeZone: "Asia/Kolkata" }), suspendedAfter(70_000)],

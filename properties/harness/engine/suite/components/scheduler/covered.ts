@@ -8,7 +8,7 @@ import {
 
 const wakeUp = (obstacle: string, remedy: string): string => `A pod that waits for ${obstacle} is bound when ${remedy}`
 
-/** A new list reports a new object as a watch does. The cases about CPU and about affinity keep their expired watches. */
+/** A new list reports a new object as a watch does. Other cases still miss a new Node and a new pod. */
 const additions = [
   ...obstacles.filter(({ says }) => says !== "CPU").map(({ says }) => wakeUp(says, "a node is added")),
   wakeUp("the node that its matchFields name", "a node is added"),
