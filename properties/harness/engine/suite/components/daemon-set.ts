@@ -225,7 +225,7 @@ const currentRevision: WatchedObject = {
   says: "The current revision",
   given,
   afterwards: [touch(resource)],
-  ...firstOf(revisions, ["data", "revision"])
+  ...firstOf(revisions, ["data", "revision"], ["annotations", "labels", "ownerReferences"])
 }
 const keepsRevision = [...createdBefore(livePods(2)), ...hasRevision(1, "web:1")]
 
