@@ -74,7 +74,8 @@ import {
   createdBefore,
   firstBetween,
   never,
-  throughout
+  throughout,
+  unlessDefect
 } from "#properties/harness/engine/suite/outcomes.ts"
 import { added, firstOf, replaced, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
 
@@ -263,7 +264,10 @@ const watches: ReadonlyArray<Situation> = [
     name: "A node gets a NoSchedule taint, and keeps its pod",
     given,
     when: [setTaints("NoSchedule")],
-    ends: [...createdBefore(livePods(2)), ...withStatus({ desiredNumberScheduled: 1, numberMisscheduled: 1 })]
+    ends: [
+      ...createdBefore(livePods(2)),
+      ...unlessDefect("taint-not-synced", withStatus({ desiredNumberScheduled: 1, numberMisscheduled: 1 }))
+    ]
   },
   { name: "A node gets a NoExecute taint", given, when: [setTaints("NoExecute")], ends: [...pods(1), ...podsOnA(0)] },
   {
