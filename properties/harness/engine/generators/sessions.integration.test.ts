@@ -23,6 +23,7 @@ it.each([
 it.each([
   "claim.attachRequired",
   "claim.storageCapacity",
+  "device.waits",
   "pod.podLevelResources",
   "pod.selectedNamespaces",
   "service.hostNetwork",

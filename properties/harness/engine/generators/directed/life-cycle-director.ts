@@ -187,7 +187,12 @@ export class LifeCycleDirector implements Director {
 
   #invoked(operation: Operation, line: Line): ReadonlyArray<Reaction> | undefined {
     if (/\.(recreate|replace|move)$/.test(operation.type)) this.#replacing.add(operation.id)
-    const isFirst = line.at_ms === this.#plan.from_ms && operation.type === this.#plan.profile.first[0]
+    const { pace, profile } = this.#plan
+    // In a calm run of sessions, a session is the change of its episode. It is over only after its last step.
+    if (operation.type === "api.session" && pace === paces.calm && profile.first.includes(operation.type)) {
+      this.#settling.disturbUntil(operation.steps.reduce((end_ms, { after_ms = 0 }) => end_ms + after_ms, line.at_ms))
+    }
+    const isFirst = line.at_ms === this.#plan.from_ms && operation.type === profile.first[0]
     return isFirst ? this.#faultDuring(operation.type, line) : undefined
   }
 

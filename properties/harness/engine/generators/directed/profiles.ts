@@ -296,7 +296,7 @@ export const profiles: ReadonlyArray<Profile> = [
   {
     component: "scheduler",
     areas: ["devices"],
-    weight: 1,
+    weight: 3,
     first: ["api.session"],
     own: /^api\./,
     around: /^(pod\.delete|node\.(drain|uncordon))/,

@@ -14,6 +14,7 @@ import {
   withClaims,
   withTemplates
 } from "#properties/harness/engine/generators/sessions/device-objects.ts"
+import { deviceWaitSession } from "#properties/harness/engine/generators/sessions/device-waits.ts"
 import {
   after,
   container,
@@ -197,5 +198,6 @@ const ofWorkloads: Sessions[string] = ({ topology }) => {
 export const deviceSessions: Sessions = {
   "device.shared": ofPods("shared", createDeviceClaim, withClaims),
   "device.templates": ofPods("own", createClaimTemplate, withTemplates),
+  "device.waits": deviceWaitSession,
   "device.workloads": ofWorkloads
 }
