@@ -1,7 +1,7 @@
 /** A kubelet's graceful shutdown, checked against its machine's shutdown. Uses synthetic traces. */
 import { describe, expect, it } from "vitest"
 import { broken, type Given, named } from "#properties/testing/history.ts"
-import { kubeletStarts, ofKubelet, ofMachine } from "#properties/testing/kubelet-history.ts"
+import { kubeletStarts, manifestOf, ofKubelet, ofMachine } from "#properties/testing/kubelet-history.ts"
 import { shutdown } from "#properties/kubelet/shutdown.ts"
 
 const began = ofKubelet("shutdown.began", "n")
@@ -31,6 +31,19 @@ describe("a kubelet's shutdown", () => {
     const property = named(shutdown, "kubelet.shutdown-waits-for-pods")
     expect(broken(property, [began, advanced(20)])).toBeUndefined()
     expect(broken(property, [began, advanced(0)])).toContain("not a configured period")
+  })
+  it("may wait for a rejected static pod only if a real kubelet was admitting it", () => {
+    const property = named(shutdown, "kubelet.shutdown-prompt-and-complete")
+    const real: Given = [0, "world", { type: "run.started", workers: [], replaced: "kubelet" }]
+    const { refused, written } = manifestOf()
+    const rejected = refused("NodeAffinity")
+    const allowedAt = (at_ms: number, ...lines: ReadonlyArray<Given>) =>
+      broken(property, [...lines, ofKubelet("shutdown.allowed", "n", {}, at_ms)])
+    expect(allowedAt(10_001, real, ...written, began, rejected)).toBeUndefined()
+    expect(allowedAt(5_000, real, ...written, began, rejected)).toContain("continued its shutdown")
+    expect(allowedAt(10_001, real, ...written, rejected, began)).toContain("continued its shutdown")
+    expect(allowedAt(10_001, real, began, ...written, rejected)).toContain("continued its shutdown")
+    expect(allowedAt(10_001, ...written, began, rejected)).toContain("continued its shutdown")
   })
   it("must also terminate the pods that an earlier kubelet began to terminate", () => {
     const property = named(shutdown, "kubelet.shutdown-prompt-and-complete")

@@ -37,6 +37,19 @@ const mayHaveGivenUp = (history: History, { actor, clock_ms }: Line): boolean =>
   return isRealKubelet(history) && shutdownPeriods.some(({ grace_s }) => clock_ms - began_ms >= grace_s * 1_000 - 1)
 }
 
+/**
+ * True if a static pod that was rejected may have been in admission when the shutdown began. It counts as active then,
+ * and its worker never confirms the kill. Source: allowPodStart and cleanupUnstartedPod in pod_workers.go, v1.36.
+ */
+const wasAdmittingStaticPod = (history: History, kubelet: string): boolean => {
+  const began = history.part(Kubelets).get(kubelet).shutdown?.seq ?? Infinity
+  const manifests = history.part(Manifests)
+  return [...manifests.current.values(), ...manifests.formerOn(machineOf(kubelet))].some(({ pod, since }) => {
+    const rejected = history.part(Kubelets).worker(kubelet, pod.metadata.uid)?.rejected
+    return rejected !== undefined && since.seq < began && began < rejected.seq
+  })
+}
+
 /** True if the pod's worker was busy until a moment ago, with a wait or with the start of a container. */
 const wasJustBusy = (history: History, uid: string): boolean => {
   const pod = podOrStatic(history, uid)
@@ -90,7 +103,7 @@ const proceedsPromptly = always({
   recalls: ["shutdown.began", "shutdown.advanced", "podWorker.started", "podWorker.finished"],
   check: (event, { actor, history, last, line }) => {
     const [skipped] = event.type === "shutdown.allowed" ? remaining(history, actor) : []
-    const hasUnfinished = history.part(Kubelets).workers(actor).some(isHeld)
+    const hasUnfinished = history.part(Kubelets).workers(actor).some(isHeld) || wasAdmittingStaticPod(history, actor)
       || waitingStaticPods(history, actor, last("shutdown.began")?.at_ms).length > 0
     if (hasUnfinished && mayHaveGivenUp(history, line)) return blockedWorker
     if (skipped !== undefined) return `allowed the shutdown but never terminated pod ${skipped}`

@@ -1,6 +1,6 @@
 /** `check --without kubelet` with the real kubelet. It needs Go, and Linux with unprivileged user namespaces. */
-import { rmSync } from "node:fs"
-import { join } from "node:path"
+import { globSync, readFileSync, rmSync } from "node:fs"
+import { basename, join } from "node:path"
 import { Effect } from "effect"
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
 import { sessionRun } from "#properties/harness/engine/generators/session-run.ts"
@@ -15,6 +15,7 @@ import { GOFLAGS } from "#properties/testing/go.ts"
 import { cells } from "#properties/testing/wait-matrix.ts"
 import { Player } from "#properties/harness/component/player.ts"
 import { adapterFor, buildAdapter } from "#properties/harness/external/adapter-program.ts"
+import { decodeRegression, ExpectedEvents } from "#traces/regression.ts"
 
 const directory = newDirectory()
 /** The first test builds the adapter. */
@@ -56,6 +57,22 @@ it.each([failedThenSucceeded, mirrorOfRejectedPod, orphanUnmounted, orphanedPred
     const { report, status } = await check(name, "-f", scenario)
     expect([status, report.knownDefects]).toMatchObject([0, [{ says }]])
     expect((await inProcess("replay", scenario)).status).toBe(0)
+  }
+)
+
+it.each(globSync("traces/fixtures/kubelet-alarms/*.json"))(
+  "%s holds, and reaches the events of its false alarm",
+  { timeout },
+  async (file) => {
+    const { runs, status } = await check(basename(file), "-f", file)
+    expect(status).toBe(0)
+    const expected = new ExpectedEvents(decodeRegression(readFileSync(file, "utf8"), file).reaches)
+    const lines = readFileSync(runs[0].trace, "utf8")
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line))
+    for (const line of lines) if ("event" in line) expected.onEvent(line)
+    expect(expected.missing).toBeUndefined()
   }
 )
 
