@@ -16,7 +16,7 @@ const cause = (finding: Finding, history: History): boolean => {
   if (claim === undefined) return false
   const { namespace } = claim.metadata
   const since_ms = history.views.externallyObservedUntil_ms("pods", history.at_ms) - viewLag_ms
-  const changed = Array.from(pods.changedBy("namespace", namespace, since_ms), (uid) => pods.known(uid)!)
+  const changed = [...pods.changedBy("namespace", namespace, since_ms)].flatMap((uid) => pods.known(uid) ?? [])
   const subject = objectOf(finding, history, "pods")
   const candidates = subject === undefined ? [...pods.by("namespace", namespace), ...changed] : [subject]
   return candidates.some((pod) => pod.spec.nodeName && isOver(pod) && deviceClaimsOf(pod).includes(keyOf(claim)))

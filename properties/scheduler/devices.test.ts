@@ -132,3 +132,40 @@ describe("the trace of an external scheduler", () => {
     expect(started(start())).toContain("never reserved")
   })
 })
+
+describe("a cycle that finds no node for a pod with a claim", () => {
+  const urgent = podOf("web", { priority: 100 })
+  const low = podOf("low", { nodeName: "a", resourceClaims: undefined })
+  const cluster = ({ pods = "2", published_ms = 0, size = 1 } = {}) =>
+    new Outcomes({ isExternal: true, replaced: "scheduler", resources: ["resourceclaims"] })
+      .put(0, "nodes", objectOf("Node", "a", { status: { allocatable: { pods } } }))
+      .put(0, "deviceclasses", deviceClass)
+      .put(0, "resourceclaims", claimOf("web", [[1, 1]]))
+      .put(0, "pods", low, urgent)
+      .put(published_ms, "resourceslices", sliceOf([size]))
+  const checkedLater = (trace, id) => trace.put(200_000, "pods", podOf("later")).check(`scheduler.${id}`)
+  const preempting = (trace, id) => checkedLater(trace.write(100_000, "delete", "pods", low, externalActor), id)
+
+  it("may not report it as Unschedulable while a device is surely free", () => {
+    const status = { conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }] }
+    const reported = (trace) => {
+      trace.write(100_000, "patch", "pods", { ...urgent, status }, externalActor)
+      return checkedLater(trace, "unschedulable-only-if-no-node-fits")
+    }
+    expect(reported(cluster())).toContain("it fits on a")
+    expect(reported(cluster({ size: 0 }))).toBe("held")
+    expect(reported(cluster({ published_ms: 99_999 }))).toBe("held")
+    expect(reported(cluster().put(0, "pods", podOf("rival")))).toBe("held")
+  })
+
+  it("may not preempt if the pod fits already", () => {
+    expect(preempting(cluster(), "victim-needed")).toContain("without preemption")
+    expect(preempting(cluster({ pods: "1" }), "victim-needed")).toBe("held")
+  })
+
+  it("may preempt only on a node that has the device in some view", () => {
+    const losing = (at_ms) => cluster({ pods: "1" }).put(at_ms, "resourceslices", sliceOf([0]))
+    expect(preempting(losing(99_999), "preemptor-has-devices")).toBe("held")
+    expect(preempting(losing(1_000), "preemptor-has-devices")).toContain("cannot be met on a")
+  })
+})

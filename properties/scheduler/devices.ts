@@ -7,6 +7,7 @@ import { reservationsOf } from "#properties/framework/claim-changes.ts"
 import { always, type Property, sharing, sometimes } from "#properties/framework/property.ts"
 import { claimWritesAreAllowed } from "#properties/scheduler/devices/allowed.ts"
 import { deviceIsAllocatedOnce } from "#properties/scheduler/devices/exclusive.ts"
+import { preemptorHasDevices } from "#properties/scheduler/devices/preemption.ts"
 
 const reservedBeforeBinding = always({
   id: "scheduler.claims-reserved-first",
@@ -30,6 +31,7 @@ export const devices: ReadonlyArray<Property> = sharing({ leftOutWith: "devices"
   claimWritesAreAllowed,
   deviceIsAllocatedOnce,
   reservedBeforeBinding,
+  preemptorHasDevices,
   sometimes({
     id: "scheduler.claim-shared",
     says: "a ResourceClaim is reserved for two pods",

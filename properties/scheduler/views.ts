@@ -30,6 +30,7 @@ import {
   preemptorsOf,
   recreatedPod
 } from "#properties/scheduler/decisions.ts"
+import { knownInventory } from "#properties/scheduler/devices/known-inventory.ts"
 import type { Hindsight } from "#properties/scheduler/hindsight.ts"
 import { isProblem, type Problem } from "#properties/scheduler/problem.ts"
 
@@ -111,6 +112,7 @@ const viewMaker = (history: History, decision: Decision, search: Search, pod: Po
   for (const other of order?.counted ?? []) uncounted.delete(uidOf(other))
   const sure = decision.cycle?.assumed().sure ?? []
   const storage = storageOf(history, decision.views)
+  const devices = knownInventory(history, decision, pod)
   const recorded = recordedNominees(decision, pod)
   let budgets: ReturnType<View["budgets"]> | undefined
   let unconfirmed: ReadonlyArray<Unconfirmed> | undefined
@@ -129,6 +131,7 @@ const viewMaker = (history: History, decision: Decision, search: Search, pod: Po
     return {
       pod,
       storage,
+      devices,
       cluster: new Cluster(caches, {
         assumed,
         ignores: (other) => !isOther(other) || uncounted.has(uidOf(other)),

@@ -104,6 +104,16 @@ const isUsable = (claim: ResourceClaim | undefined): claim is ResourceClaim =>
   consumersOf(claim).length < consumers_max &&
   requestsIn(claim).length === (claim.spec.devices?.requests ?? []).length
 
+/** False if the claims surely exclude the node as they are. */
+export const mayMeetClaims = (inventory: Inventory, pod: Pod, node: Node): boolean => {
+  const claims = [...new Set(claimsIn(inventory, pod))]
+  if (!claims.every((claim) => claim !== undefined)) return false
+  const open = claims.filter((claim) => !isAvailableOn(claim, node))
+  if (open.some(({ status }) => status.allocation !== undefined)) return false
+  const taken = allocatedIds(inventory.claims)
+  return isSolvable(open.flatMap((claim) => unitsOf(inventory, claim, node.metadata.name, taken)))
+}
+
 /** True if the claims surely allow the node. The scheduler deallocates a claim elsewhere that no other pod uses. */
 export const canMeetClaims = (inventory: Inventory, pod: Pod, node: Node): boolean => {
   const claims = claimsIn(inventory, pod)

@@ -32,8 +32,10 @@ const deletedClaims = ({ now, views }: History, since_ms: number): ReadonlyArray
     .all()
     .flatMap(({ metadata }) => [...resourceclaims.changedBy("namespace", metadata.name, since_ms)])
   return uids.flatMap((uid) => {
-    const { at_ms, object } = resourceclaims.versions(uid).at(-1)!
-    if (object !== undefined) return []
+    // The index also has an object that is created only after this moment.
+    const last = resourceclaims.versions(uid).at(-1)
+    if (last === undefined || last.object !== undefined) return []
+    const { at_ms } = last
     const hadDevices = resourceclaims.known(uid)!.status.allocation !== undefined
     return hadDevices || views.mayHaveMissedLastChange("resourceclaims", uid) ? { exemption: deletedClaim, at_ms } : []
   })
@@ -45,8 +47,8 @@ const abandonedAllocations = ({ now }: History, pod: Pod, since_ms: number): Rea
     .all()
     .flatMap(({ metadata }) => [...now.pods.changedBy("namespace", metadata.name, since_ms)])
   return uids.flatMap((uid) => {
-    const other = now.pods.known(uid)!
-    if (uid === pod.metadata.uid || !hasDeviceClaims(other) || other.spec.nodeName) return []
+    const other = now.pods.known(uid)
+    if (other === undefined || uid === pod.metadata.uid || !hasDeviceClaims(other) || other.spec.nodeName) return []
     const versions = now.pods.versions(uid)
     const placed = versions.findLastIndex(({ object }) => object?.status.nominatedNodeName)
     return placed < 0

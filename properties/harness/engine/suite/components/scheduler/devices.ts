@@ -266,6 +266,20 @@ const sharing: ReadonlyArray<Situation> = [
     [newPod({ spec: { ...withClaims("gpu"), ...priorityOf(100) } })]
   ),
   arrives(
+    "A pod preempts for CPU on the node with its device, although another node has a cheaper victim",
+    [
+      priorityClass(10),
+      priorityClass(100),
+      openNode(b),
+      slice([small]),
+      claim(),
+      boundPod("middle", { spec: priorityOf(10), main: requesting({ cpu: "4" }) }),
+      boundPod("low", { main: requesting({ cpu: "4" }) }, b)
+    ],
+    [...hasDevices(0), ...isOn(b, "low")],
+    [newPod({ spec: { ...withClaims("gpu"), ...priorityOf(100) }, main: requesting({ cpu: "1" }) })]
+  ),
+  arrives(
     "A pod gets no device on a node that lacks CPU",
     [slice([small]), claim()],
     [...isRejected(), ...isUnallocated],
