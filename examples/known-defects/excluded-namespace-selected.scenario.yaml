@@ -25,3 +25,4 @@ steps:
                   matchExpressions: [{ key: kubernetes.io/metadata.name, operator: NotIn, values: [default] }]
   - advance: 2m
   - expect: { target: pod/new, that: "!has(object.spec.nodeName)" }
+  - delete: pod/new
