@@ -41,6 +41,7 @@ import {
   needlessRestart,
   retiredIds
 } from "#properties/harness/engine/suite/components/shared/covered.ts"
+import { failingUpdates } from "#properties/harness/engine/suite/components/shared/failing-requests.ts"
 import { creations, livePods, withoutOwner } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   controllerManager,
@@ -258,6 +259,15 @@ const watches: ReadonlyArray<Situation> = [
   }
 ]
 
+/** The derived cases fail only the first of the two status writes that count a pod. */
+const failedSecondWrite: Situation = {
+  name: "The status write that follows the removal of a finalizer fails once",
+  given: [job()],
+  when: ending(0),
+  faults: failingUpdates("jobs/status", 0).map((fault) => ({ ...fault, nth: 2 })),
+  ends: [...complete, ...withStatus({ succeeded: 1 }), ...creations("pods", 0)]
+}
+
 const covered: ReadonlyArray<Covered> = [
   needlessExpiry("A Job with one pod is deleted"),
   needlessRestart(
@@ -272,5 +282,15 @@ export const jobSuite: Suite = {
   process: controllerManager,
   subject: "jobs",
   retired: retiredIds("job", covered),
-  groups: { counting, failures, "failure-policy": failurePolicy, indexes, suspension, finalizers, pairs, watches }
+  groups: {
+    counting,
+    failures,
+    "failure-policy": failurePolicy,
+    indexes,
+    suspension,
+    finalizers,
+    pairs,
+    watches,
+    "failed-writes": [failedSecondWrite]
+  }
 }

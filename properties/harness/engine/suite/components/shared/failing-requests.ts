@@ -4,14 +4,17 @@ import { controllerManager } from "#properties/harness/engine/suite/objects.ts"
 import { lead_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 
 /** Updates and patches fail from the first one after the change. Those of Nodes fail for every case of the run. */
-export const failingUpdates = (resource: "pods" | "nodes/status", duration_ms: number): ReadonlyArray<CaseFault> =>
+export const failingUpdates = (
+  resource: "pods" | "jobs/status" | "nodes/status",
+  duration_ms: number
+): ReadonlyArray<CaseFault> =>
   (["update", "patch"] as const).map((verb) => ({
     type: "request.fail",
     at_ms: -lead_ms,
     process: controllerManager,
     verb,
     resource,
-    ...(resource === "pods" && { namespace: caseId }),
+    ...(resource !== "nodes/status" && { namespace: caseId }),
     nth: 1,
     outcome: "error",
     duration_ms
