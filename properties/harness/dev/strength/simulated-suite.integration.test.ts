@@ -41,9 +41,7 @@ const optionalWork = {
   // A namesake may stay charged twice until the resync.
   quota: /^A (pod|ConfigMap) is replaced by a namesake$/,
   // The volume of the former PVC may stay attached.
-  attach: /^A pod's PVC is replaced by a namesake/,
-  // These outcomes do not require the condition PodScheduled.
-  scheduler: /^The (ResourceSlice|DeviceClass) of a future pod is deleted|an attribute that the first device lacks$/
+  attach: /^A pod's PVC is replaced by a namesake/
 }
 
 it.each(suites)("each case that needs no work ends the same if $component stops at the change", (suite) => {

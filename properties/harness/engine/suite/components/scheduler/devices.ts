@@ -182,14 +182,15 @@ const selectors: ReadonlyArray<Situation> = [
     slice([small, large]),
     claim(selecting(hasMemory("32Gi"), `!(${isLarge})`))
   ]),
-  {
-    ...arrives(
-      "A pod stays unbound if a selector reads an attribute that the first device lacks",
-      [slice([{}, large]), claim(selecting(isLarge))],
-      [...isUnbound(), ...isUnallocated]
-    ),
-    needsNoWork: true
-  },
+  arrives(
+    "A pod stays unbound if a selector reads an attribute that the first device lacks",
+    [slice([{}, large]), claim(selecting(isLarge))],
+    [
+      ...isUnbound(),
+      ...isUnallocated,
+      ...counted("pods", 1, { status: { conditions: [{ type: "PodScheduled", status: "False" }] } })
+    ]
+  ),
   gets(
     "two devices with a matching attribute",
     [slice([onBus(0), onBus(1), onBus(1, `${gpuDriver}/bus`)]), twoOnOneBus],
@@ -372,7 +373,10 @@ const futureNeeds: ReadonlyArray<WatchedObject> = [
 ].map((watched) => ({ ...watched, afterwards: [pod()] }))
 
 const deletions: ReadonlyArray<Situation> = futureNeeds.flatMap((watched) => [
-  { ...deleted(watched), needsNoWork: true, ends: isUnbound() },
+  // A pod without its claim does not enter the queue, so the scheduler need not report it.
+  watched.creation.request.resource === claims
+    ? { ...deleted(watched), needsNoWork: true, ends: isUnbound() }
+    : { ...deleted(watched), ends: isRejected() },
   { ...replaced(watched), ends: hasDevices(0) }
 ])
 
