@@ -272,6 +272,23 @@ it("a restart waits for the sync after its back-off, and no longer", () => {
   expect([isLate(3_000), isLate(30_000)]).toEqual([false, true])
 })
 
+it("that sync is counted from the end of a postStart hook that outlasts its container", () => {
+  const lifecycle = { postStart: { sleep: { seconds: 25 } } }
+  const events = runOf(
+    { p: withMain({ image: "job:1", args: ["--run-ms=1000", "--exit-code=1"], lifecycle }) },
+    150_000
+  )
+  const afterExit = events.lines.find(({ seq }) => seq > events("container.exited")[1].seq)
+  const restart = events("container.created")[2]
+  const hookEnd_ms = events("container.started")[1].at_ms + 25_000
+  const isLate = (wait_ms) =>
+    violates(
+      "kubelet.container-started-promptly",
+      delayed(events.lines, restart, hookEnd_ms + wait_ms - restart.at_ms, afterExit)
+    )
+  expect([isLate(15_000), isLate(40_000)]).toEqual([false, true])
+})
+
 it("a user may write a wrong Lease or replace a Node's taints, and a component must not", () => {
   const lease = create("leases", named("other", { spec: {} }), { namespace: "kube-node-lease" })
   const setTaints = (taints) => patch("nodes", "worker-1", { spec: { taints } })

@@ -159,13 +159,22 @@ class StartObserver {
     ...(work.name === "restart" ? this.#backOffs(pod as Pod) : [])
   ]
 
-  #backOffs({ metadata }: Pod): ReadonlyArray<Postponement> {
-    const latest = new Map(this.#runs.ofPod(metadata.uid).map((run) => [run.name, run]))
+  /** A worker that is blocked at an exit finds the back-off only after the waits of its current sync. */
+  #noticed_ms(pod: Pod, exit_ms: number): number {
+    let free_ms = exit_ms
+    for (const { from_ms, to_ms } of this.#waits.beforeTermination(pod).toSorted((a, b) => a.from_ms - b.from_ms)) {
+      if (from_ms <= free_ms + prompt_ms) free_ms = Math.max(free_ms, to_ms)
+    }
+    return free_ms
+  }
+
+  #backOffs(pod: Pod): ReadonlyArray<Postponement> {
+    const latest = new Map(this.#runs.ofPod(pod.metadata.uid).map((run) => [run.name, run]))
     return [...latest.values()].flatMap(({ attempt, exits: [exit] }) => {
       if (exit === undefined || attempt === 0) return []
       return {
         exemption: crashLoopBackOff,
-        until_ms: exit.at_ms + nextSync_ms(crashLoopBackOff_ms * 2 ** (attempt - 1))
+        until_ms: this.#noticed_ms(pod, exit.at_ms) + nextSync_ms(crashLoopBackOff_ms * 2 ** (attempt - 1))
       }
     })
   }

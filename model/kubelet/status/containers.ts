@@ -77,15 +77,17 @@ const ordersRuns = (view: View, status: ContainerStatus): boolean => {
 
 const hasValidReadiness = (
   { pod: { spec } }: View,
-  { name, ready, started = false, state }: ContainerStatus
+  { containerID, name, ready, started = false, state }: ContainerStatus
 ): boolean => {
   const container = containerNamed(spec, name)
   if (container === undefined) return false
   if (spec.ephemeralContainers?.some((other) => other.name === name) === true) return !ready
   if (initsOf(spec).includes(container) && !isSidecar(container)) return ready === (state.terminated?.exitCode === 0)
-  if (state.running === undefined) return !ready && !started
   const { readinessProbe, startupProbe } = container
   // A startup probe's success is written by itself (SetContainerStartup), and the next sync makes the container ready.
+  // That write does not check whether the instance still runs.
+  if (state.running === undefined)
+    return !ready && (!started || (startupProbe !== undefined && containerID !== undefined))
   return startupProbe === undefined ? started && (ready || readinessProbe !== undefined) : started || !ready
 }
 
@@ -163,7 +165,8 @@ export const containerRules: Rule<View, Write> = {
   reportsReadiness: forEach(
     `an ephemeral container is never ready, and an init container other than a sidecar exactly if it has exited with 0.
       Any other container is started or ready only while it runs. It is then started unless it has a startup probe,
-      ready only if it is started, and ready unless it has a startup probe or a readiness probe`,
+      ready only if it is started, and ready unless it has a startup probe or a readiness probe. As an exception, the
+      late result of a startup probe may mark an instance as started that no longer runs`,
     hasValidReadiness
   ),
   explainsWait: forEach(
