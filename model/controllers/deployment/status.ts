@@ -220,9 +220,9 @@ const newSet: Rule<View, StatusWrite> = {
   },
   reportsNewSet: {
     requires: `the status stays, except that with a deadline Progressing is set to True: with NewReplicaSetCreated if
-      creation is "succeeded", and else with FoundNewReplicaSet if it was absent`,
+      creation is "succeeded", and else with FoundNewReplicaSet if it was absent and creation is not "existed"`,
     holds: ({ creation, deployment }, write) => {
-      if (!hasDeadline(deployment)) return setsOnly(write, "True", undefined)
+      if (!hasDeadline(deployment) || creation === "existed") return setsOnly(write, "True", undefined)
       if (creation === "succeeded") return setsOnly(write, "True", "NewReplicaSetCreated")
       return setsOnly(write, "True", progressOf(deployment) === undefined ? "FoundNewReplicaSet" : undefined)
     }

@@ -13,7 +13,7 @@ export interface View {
   readonly sets: Sets
   readonly unselected: Sets
   readonly withPods: ReadonlyArray<string>
-  readonly creation: "none" | "succeeded" | "collided" | "failed"
+  readonly creation: "none" | "succeeded" | "existed" | "collided" | "failed"
   readonly resized?: ReadonlyArray<string> | undefined
 }
 
@@ -47,8 +47,8 @@ export const words: Words<View, Write> = {
     unselected: "The cached ReplicaSets that it controls, and that its selector does not match.",
     withPods: "For Recreate: the uids of those of sets that control a cached pod that is neither Succeeded nor Failed.",
     creation: `The outcome of the sync's request to create a ReplicaSet. "collided": the name belongs to a ReplicaSet
-      with another controller or template. "none": there was no request, or the Deployment's own ReplicaSet has the
-      name. "failed": any other error.`,
+      with another controller or template. "existed": the Deployment's own ReplicaSet has the name. "none": there was
+      no request. "failed": any other error.`,
     resized: `The uids of those of sets whose size or size annotations have been written since they were cached, as by
       an earlier write of this sync. It may be absent if that is not known.`
   },

@@ -32,7 +32,9 @@ const creationOf = (deployment: Deployment, { history, sync, write }: Origin<Wri
     if (write?.type !== "status.written") return "none"
     if (write.before.status.collisionCount !== write.after.status.collisionCount) return "collided"
     if (newReasonOf(write) === "ReplicaSetCreateError") return "failed"
-    return newReasonOf(write) === "NewReplicaSetCreated" ? "succeeded" : "none"
+    if (newReasonOf(write) === "NewReplicaSetCreated") return "succeeded"
+    const isRevised = revisionOf(write.before) !== revisionOf(write.after)
+    return isRevised && progressOf(write.after) === undefined ? "existed" : "none"
   }
   const request = sync.requests.find(({ event }) => event.verb === "create")
   if (request === undefined) return sync.hasUnreached ? "failed" : "none"
@@ -41,7 +43,7 @@ const creationOf = (deployment: Deployment, { history, sync, write }: Origin<Wri
   const isForeign = (set: ReplicaSet): boolean =>
     controllerOf(set)?.uid !== deployment.metadata.uid || !isOf(deployment, set)
   const namesakes = [...history.now.replicasets.history(request.event.key)]
-  return namesakes.some(({ object }) => object !== undefined && isForeign(object)) ? "collided" : "none"
+  return namesakes.some(({ object }) => object !== undefined && isForeign(object)) ? "collided" : "existed"
 }
 
 const sizeOf = (set: ReplicaSet): string =>
