@@ -69,7 +69,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     }),
   always("scheduler.reported-failure-matches-request",
     "the scheduler reports a failed preemption or an unknown binding outcome only if a request ended that way", [67],
-    failuresMatchRequests, ["preemption.", "podBinding.", "request.", ...ends], { trust: "stated" }),
+    failuresMatchRequests, ["preemption.", "podBinding.", "request.", "liveRead.ended", ...ends], { trust: "stated" }),
   alsoKnownAs(["scheduler.queued-pod-exists"], always("scheduler.cache-fresh",
     "while no fault is active, the scheduler's cache reflects changes to nodes and pods within 10 s", [67],
     cacheIsFresh, cacheEvents, {

@@ -46,6 +46,10 @@ export const failuresMatchRequests = ({ now }: History): (line: Line) => Monitor
       case "request.outcomeUnknown":
         unknown.set(actor, seq)
         return ended(actor, entity, true)
+      case "liveRead.ended":
+        // A binding reads a ResourceClaim again after a conflict. The event does not say how a read has failed.
+        if (event.revision === undefined) unknown.set(actor, seq)
+        return undefined
       case "request.unreached":
         return ended(actor, entity, true)
       case "preemption.began": {
