@@ -140,6 +140,9 @@ const rejectionViews = (
   }))
 }
 
+/** Each static pod that may or may not be admitted doubles the views. */
+const waiting_max = 6
+
 /** The views in which the numbers of the rejection's message are checked. Empty if the kubelet's own are not known. */
 const messageViews = (
   history: History,
@@ -154,7 +157,13 @@ const messageViews = (
     history.part(NodeFaults).areOnly() && views.every(({ node }) => node?.status.allocatable !== undefined)
   if (!isKnown || !others.every((other) => other !== undefined)) return []
   // No event shows when a rejected pod that is being deleted stops counting.
-  return leavingOf(history, kubelet).length > 0 ? [] : views.map((view) => ({ ...view, others }))
+  if (leavingOf(history, kubelet).length > 0) return []
+  // A static pod counts from its admission, but the first event about it is the start of its worker.
+  const waiting = waitingStaticPods(history, kubelet)
+  if (waiting.length > waiting_max) return []
+  const counted = [others]
+  for (const other of waiting) counted.push(...counted.map((pods) => [...pods, other]))
+  return views.flatMap((view) => counted.map((pods) => ({ ...view, others: pods })))
 }
 
 /** True if the kubelet has preempted the pod for the one that it admits now, and has waited for it in vain. */

@@ -39,6 +39,19 @@ describe("a rejection", () => {
     expect(beside("600m")).toBeUndefined()
     expect(beside("400m")).toContain(untrue)
   })
+  it("may count a static pod in its message before the pod's worker starts, but no other amount", () => {
+    const reporting = (used: number) => {
+      const commits = new Commits()
+      const { written } = manifestOf({ resources: { requests: { cpu: "600m" } } })
+      const status = { phase: "Failed", reason: "OutOfcpu", message: `requested: 1500, used: ${used}, capacity: 2000` }
+      return broken(property, [commits.put(0, "nodes", node()), listed("nodes", commits.revision), ...written,
+        commits.put(1, "pods", web), refuses("OutOfcpu"),
+        commits.put(10, "pods", podOf("web", "u", asking("1500m"), status)),
+        ofKubelet("podStatus.posted", "u", { revision: commits.revision }, 10)])
+    }
+    expect(reporting(600)).toBeUndefined()
+    expect(reporting(700)).toContain("givesNumbers")
+  })
   it("of a static pod needs a shortage that preemption cannot end", () => {
     const rejected = (cpu: string, reason: string) => {
       const { refused, written } = manifestOf({ resources: { requests: { cpu } } })
