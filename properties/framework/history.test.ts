@@ -48,6 +48,11 @@ describe("the store", () => {
     expect(asOf(3)).toEqual({ all: ["a", "b"], owned: ["a"], onNode: ["a"] })
     expect(asOf(4)).toEqual({ all: ["a", "b"], owned: [], onNode: ["a"] })
   })
+  it("lists no object as changed that a later event creates", () => {
+    const history = heard(batch)
+    history.asOf(batch[1]!)
+    expect([...history.now.pods.changedBy("node", "n", 0)]).toEqual(["a"])
+  })
   it("gives the same answers with batches of one event", () => {
     const history = heard(...batch.map((one) => [one]))
     expect(asOf(6, history)).toEqual(asOf(6))

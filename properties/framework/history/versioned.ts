@@ -283,9 +283,11 @@ export class View<T, By extends string = never> {
   by(index: By, key: string): ReadonlyArray<T> {
     return this.#kept.by[index].of(key, this.#moment)
   }
-  /** Yields the uids of the items that have or had the key and have changed since that time. */
+  /** Yields the uids of the items, created up to the moment, that ever had the key and have changed since that time. */
   *changedBy(index: By, key: string, since_ms: number): Generator<string> {
-    for (const { uid, versions } of this.#kept.by[index].ever(key)) if (versions.at(-1)!.at_ms >= since_ms) yield uid
+    for (const life of this.#kept.by[index].ever(key)) {
+      if (life.versions.at(-1)!.at_ms >= since_ms && life.placeAt(this.#moment) >= 0) yield life.uid
+    }
   }
   /** True if any item has changed since that time, whatever the moment. */
   hasChangedSince(since_ms: number): boolean {
