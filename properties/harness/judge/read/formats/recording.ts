@@ -4,6 +4,7 @@
  */
 import { isOpenResource } from "#model/kinds/catalogue.ts"
 import { epoch_ms } from "#model/limits.ts"
+import { kubeletVersion } from "#model/limits/kubelet.ts"
 import { kindOf } from "#model/observed.ts"
 import { Account } from "#properties/harness/judge/read/account.ts"
 import {
@@ -17,6 +18,7 @@ interface RecordedLine {
   readonly recording?: unknown
   readonly namespace?: unknown
   readonly flags?: unknown
+  readonly versions?: { readonly apiserver?: unknown } | null
   readonly at?: string
   readonly resource?: string
   readonly type?: string
@@ -33,6 +35,9 @@ interface Placed {
 const recordingFormats: ReadonlyArray<unknown> = [1, 2]
 /** Properties relate these cluster-scoped resources to the objects of every namespace. */
 const spanningNamespaces = ["ipaddresses", "persistentvolumes", "volumeattachments"]
+
+const minorOf = (version: unknown): string | undefined =>
+  typeof version === "string" ? /^v?(\d+\.\d+)/.exec(version)?.[1] : undefined
 
 export class RecordingReader {
   readonly #facts: Facts
@@ -74,7 +79,7 @@ export class RecordingReader {
     return type === "FAULT" ? { what: "disturbed", at_ms, where, why: String(what) } : { what: "ticked", at_ms, where }
   }
 
-  #header({ flags, namespace, recording }: RecordedLine, where: string): undefined {
+  #header({ flags, namespace, recording, versions }: RecordedLine, where: string): undefined {
     if (!recordingFormats.includes(recording)) {
       throw new BadInputFile(`${where}: the recording has format ${JSON.stringify(recording)}, and this version of ` +
         `Plimsoll reads formats ${recordingFormats.join(" and ")}`)
@@ -84,6 +89,11 @@ export class RecordingReader {
       this.#facts.namespace = namespace
       for (const resource of spanningNamespaces) this.#facts.partial.add(resource)
       this.#facts.notes.push(`${where}: only the namespace ${namespace} was recorded`)
+    }
+    const [recorded, specified] = [versions?.apiserver, kubeletVersion].map(minorOf)
+    if (recorded !== undefined && recorded !== specified) {
+      this.#facts.notes.push(`${where}: the cluster ran Kubernetes ${recorded}, and the properties describe ` +
+        `${specified}; a violation may be a difference between the two`)
     }
     this.#account.skip("control", where)
   }
