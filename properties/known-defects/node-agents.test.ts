@@ -1,6 +1,7 @@
 /** The defects of the real kubelet and kube-proxy explain their symptom only together with their cause. */
 import { describe, expect, it } from "vitest"
 import { History } from "#properties/framework/history.ts"
+import { earlierInstanceReported } from "#properties/known-defects/earlier-instance-reported.ts"
 import { failedThenSucceeded } from "#properties/known-defects/failed-then-succeeded.ts"
 import { firstSyncNotRetried } from "#properties/known-defects/first-sync-not-retried.ts"
 import { mirrorOfRejectedPod } from "#properties/known-defects/mirror-of-rejected-pod.ts"
@@ -77,6 +78,25 @@ it("Succeeded follows Failed by a known defect only for a pod that the kubelet e
     return explains(failedThenSucceeded, "kubelet", [admitted("p"), ...given, ...phases])
   }
   expect([after("Terminated", shutdown), after("Terminated"), after(undefined, shutdown)]).toEqual([true, false, false])
+})
+
+it("a status reports an earlier instance by a known defect only if a finished pod lost the later one first", () => {
+  const created = ["first", "second"].map((id) => ofRuntime("container.created", id, { podUid: "p", name: "main" }))
+  const [state, lastState] = ["first", "second"].map((containerID) => ({ terminated: { containerID } }))
+  const containerStatuses = [{ name: "main", containerID: "first", state, lastState }]
+  const after = (phase, ...removed) => {
+    const commits = new Commits()
+    const put = (status) => commits.put(0, "pods", podOf("web", "p", { nodeName: "n" }, status))
+    const removals = removed.map((id) => ofRuntime("container.removed", id, { podUid: "p" }))
+    const given = [put({ phase }), ...created, ...removals, put({ phase, containerStatuses })]
+    return explains(earlierInstanceReported, "kubelet", given)
+  }
+  expect([after("Failed", "second"), after("Failed", "second", "first")]).toEqual([true, true])
+  expect([after("Failed"), after("Failed", "first", "second"), after("Running", "second")]).toEqual([
+    false,
+    false,
+    false
+  ])
 })
 
 it("Running follows Failed by a known defect only if the pod garbage collector has marked the pod", () => {

@@ -10,6 +10,7 @@ export { claimRemovalNotSynced } from "#properties/known-defects/claim-removal-n
 export { claimStatusesFlap } from "#properties/known-defects/claim-statuses-flap.ts"
 export { completionBeforeStart } from "#properties/known-defects/completion-before-start.ts"
 export { deletedClaimNotReplaced } from "#properties/known-defects/deleted-claim-not-replaced.ts"
+export { earlierInstanceReported } from "#properties/known-defects/earlier-instance-reported.ts"
 export { ephemeralClaimMissed } from "#properties/known-defects/ephemeral-claim-missed.ts"
 export { evictionAbandoned } from "#properties/known-defects/eviction-abandoned.ts"
 export { evictionsNotResumed } from "#properties/known-defects/evictions-not-resumed.ts"

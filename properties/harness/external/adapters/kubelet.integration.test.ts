@@ -4,6 +4,7 @@ import { basename, join } from "node:path"
 import { Effect } from "effect"
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
 import { sessionRun } from "#properties/harness/engine/generators/session-run.ts"
+import { earlierInstanceReported } from "#properties/known-defects/earlier-instance-reported.ts"
 import { failedThenSucceeded } from "#properties/known-defects/failed-then-succeeded.ts"
 import { mirrorOfRejectedPod } from "#properties/known-defects/mirror-of-rejected-pod.ts"
 import { orphanUnmounted } from "#properties/known-defects/orphan-unmounted.ts"
@@ -50,7 +51,14 @@ it("a scenario shows a defect that only the real kubelet has, and replays withou
   expect((await inProcess("replay", runs[0].trace)).stdout).toContain("byte for byte")
 })
 
-it.each([failedThenSucceeded, mirrorOfRejectedPod, orphanUnmounted, orphanedPredecessor, terminalPhaseReverted])(
+it.each([
+  earlierInstanceReported,
+  failedThenSucceeded,
+  mirrorOfRejectedPod,
+  orphanUnmounted,
+  orphanedPredecessor,
+  terminalPhaseReverted
+])(
   "the saved input of $name shows that defect, which the simulated kubelet lacks",
   { timeout },
   async ({ name, says, scenario }) => {
