@@ -191,7 +191,10 @@ export class WorkerLoop {
     const view = this.#on.runtime.view(worker.uid)
     const outdated = outdatedRuns(pod, view).map((run) => ({ run, grace_s: pod.spec.terminationGracePeriodSeconds }))
     const kills = outdated.length > 0 ? outdated : this.#prober.containersToKill(worker)
-    if (kills.length > 0) return this.#renew(worker, this.#replace(worker, pod, kills))
+    // SyncPod starts every due container after its kills, so further kills wait for those starts.
+    const { hasReplaced } = worker
+    worker.hasReplaced = false
+    if (kills.length > 0 && !hasReplaced) return this.#renew(worker, this.#replace(worker, pod, kills))
     const actions = actionsFor(pod, view, this.#on.parts.shouldRestart,
       (run) => this.#prober.probeResults(worker, run).started)
     this.#on.journal.initialised(worker, actions)
@@ -199,6 +202,7 @@ export class WorkerLoop {
     const until_ms = actions.start.map((start) => this.#starter.waitsUntil(worker, start))
     const due = actions.start.filter((_, i) => until_ms[i]! <= now_ms)
     if (due.length > 0) return this.#renew(worker, this.#starter.start(worker, pod, { ...actions, start: due }))
+    if (kills.length > 0) return this.#renew(worker, this.#replace(worker, pod, kills))
     // A sync computes the status before it finds a back-off, so only the next one reports that (SyncPod).
     if (until_ms.length > 0) this.#retryIn(worker, Math.min(...until_ms) - now_ms)
     if (!actions.isOver) return
@@ -213,7 +217,7 @@ export class WorkerLoop {
       const next = successorOf(pod, this.#on.runtime.view(worker.uid), run)
       return Effect.andThen(this.#stopper.kill(worker, run, grace_s),
         Effect.suspend(() => next === undefined ? Effect.void : this.#starter.replace(worker, run, next)))
-    })
+    }).pipe(Effect.map(() => void (worker.hasReplaced = true)))
   }
 
   #probed(worker: Worker): void {

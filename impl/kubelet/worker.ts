@@ -65,6 +65,8 @@ export interface Worker {
   probes: ReadonlyArray<Probe>
   /** By container: the instance that was killed for a failed probe and restarted regardless of its exit code. */
   readonly condemned: Map<string, string>
+  /** True from the replacement of killed containers until the next sync. */
+  hasReplaced: boolean
   /** By container: the image to which its crash loop back-off belongs. */
   readonly images: Map<string, string>
   /** The number of completed init containers that the journal has recorded. */
@@ -81,7 +83,8 @@ export interface Worker {
 
 export const newWorker = (uid: string, pod: Pod | undefined): Worker => ({
   uid, pod, state: "syncing", grace_s: Infinity, pending: undefined, isBusy: false, isGone: false, timer: undefined,
-  deadline: undefined, hooked: undefined, cancels: [], probes: [], condemned: new Map(), initialised: undefined,
+  deadline: undefined, hooked: undefined, cancels: [], probes: [], condemned: new Map(), hasReplaced: false,
+  initialised: undefined,
   rejection: undefined, waiting: new Map(), startRetry: new Map(), seen: new Map(), decided: new Map(),
   backedOff: new Map(), images: new Map(), syncedGeneration: undefined, unadmitted: undefined
 })
