@@ -109,7 +109,7 @@ export const daemonSetController: Component<View, Write> = cachedComponent<View,
   },
   viewsOf,
   instantsOf,
-  readsAfterAdoption: true,
+  readsAfterLiveRead: true,
   subjectsOf: {
     pods: ownerKeys,
     controllerrevisions: ownerKeys,

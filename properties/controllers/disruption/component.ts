@@ -83,6 +83,7 @@ export const budgetController: Component<View, Write> = cachedComponent<View, Wr
   specification,
   viewOf,
   instantsOf: expiriesOf,
+  readsAfterLiveRead: true,
   // A controller that the caches lack is read from the API server.
   variantsOf: (view, caches, { history, sync, write }) => {
     if (sync !== undefined || !needsScale(view.budget)) return []

@@ -60,8 +60,8 @@ export interface CachedController<View, Write extends AnyWrite> extends Describe
   readonly subjectsOfOthers?: (object: ApiObject, now: Stored) => ReadonlyArray<string>
   /** The further views that the same caches allow, where a response that no event shows is a part of the view. */
   readonly variantsOf?: (view: View, caches: Stored, origin: Origin<Write>) => Iterable<View>
-  /** True if a sync that has confirmed its subject for an adoption reads its other caches only after that. */
-  readonly readsAfterAdoption?: true
+  /** True if a sync reads caches after a read from the API server, during which they may have advanced. */
+  readonly readsAfterLiveRead?: true
   /** False for an update that changes no view. It saves work. */
   readonly matters?: (commit: Commit) => boolean
   /** Reads a commit as its write. Undefined for a commit that no decision of it causes. */
@@ -154,7 +154,7 @@ class CachedObserver<View, Write extends AnyWrite> implements Observer<View, Wri
     const latest_ms = history.epoch_ms + line.at_ms + this.#clocks.skew().ahead_ms
     const clock = { from_ms: sync.wall_ms, to_ms: hasWaited ? Math.max(sync.wall_ms, latest_ms) : sync.wall_ms }
     const exact = this.#allows(subject, caches, clock, { history, line, write, sync, earlier })
-    if (this.#controller.readsAfterAdoption !== true || sync.reads.length === 0) {
+    if (this.#controller.readsAfterLiveRead !== true || sync.reads.length === 0) {
       return { write, subject, isExact: true, someView: exact }
     }
     const { someView } = this.#possibleDecision(commit, write, sync.key)
