@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
 import { sessionRun } from "#properties/harness/engine/generators/session-run.ts"
 import { earlierInstanceReported } from "#properties/known-defects/earlier-instance-reported.ts"
 import { failedThenSucceeded } from "#properties/known-defects/failed-then-succeeded.ts"
+import { lastStateRepeated } from "#properties/known-defects/last-state-repeated.ts"
 import { mirrorOfRejectedPod } from "#properties/known-defects/mirror-of-rejected-pod.ts"
 import { orphanUnmounted } from "#properties/known-defects/orphan-unmounted.ts"
 import { orphanedPredecessor } from "#properties/known-defects/orphaned-predecessor.ts"
@@ -63,7 +64,9 @@ it.each([
   { timeout },
   async ({ name, says, scenario }) => {
     const { report, status } = await check(name, "-f", scenario)
-    expect([status, report.knownDefects]).toMatchObject([0, [{ says }]])
+    // Any container that restarts may also show last-state-repeated.
+    const defects = report.knownDefects.filter((defect) => defect.says !== lastStateRepeated.says)
+    expect([status, defects]).toMatchObject([0, [{ says }]])
     expect((await inProcess("replay", scenario)).status).toBe(0)
   }
 )
