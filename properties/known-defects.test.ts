@@ -66,12 +66,20 @@ it("exceeding maxUnavailable is known only if an old ReplicaSet counted more pod
   expect(withAvailable(3)).toContain("expected at least 3")
 })
 
-it("exceeding maxSurge is known only if a scaled ReplicaSet had no size annotations", () => {
+it("exceeding maxSurge is known if a scaled ReplicaSet had no size annotations", () => {
   const from = (desired?: number) => new Outcomes().put(0, "deployments", deployment(3, "b", rolling, true))
     .put(0, "replicasets", set("a", 2, desired), set("b", 1, 3))
     .write(20_000, "update", "replicasets", set("a", 5, 3)).check("deployment.max-surge-respected")
   expect(from()).toBe("guessed-share")
   expect(from(3)).toContain("expected at most 3")
+})
+
+it("exceeding maxSurge is known for the proportional size of shares that exceed the whole, and for no other", () => {
+  const scaledTo = (size: number) => new Outcomes().put(0, "deployments", deployment(3, "b", rolling, true))
+    .put(0, "replicasets", set("a", 2, 3), set("b", 2, 3), set("c", 1, 1))
+    .write(20_000, "update", "replicasets", set("c", size, 3)).check("deployment.max-surge-respected")
+  expect(scaledTo(3)).toBe("guessed-share")
+  for (const size of [2, 4]) expect(scaledTo(size)).toContain("expected at most 3")
 })
 
 describe("a Job with an interim condition that does not finish", () => {
