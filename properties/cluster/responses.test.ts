@@ -96,3 +96,16 @@ describe("a deletion", () => {
       [pod("Running"), mark, one, two, marked, oneEnds, twoEnds, goesOn])).toContain("did not report")
   })
 })
+
+it("a kubelet need not report a patch that was pending when it forgot the static pod, but any other", () => {
+  const mirror = podOf("web", "m", {}, {}, { annotations: { "kubernetes.io/config.mirror": "static" } })
+  const returns = (uid: string): Array<Given> =>
+    ["podWorker.forgotten", "podWorker.started"].map((type) => [1, "kubelet/n", { type }, uid])
+  const patch = { type: "request.sent", verb: "patch", resource: "pods", subresource: "status", key: "default/web" }
+  const sent: Given = [1, "kubelet/n", patch, "1.1"]
+  const after = (...given: Array<Given>) => broken(property, [new Commits().put(0, "pods", mirror), ...given,
+    [2, "kubelet/n", { type: "request.answered", code: 200, uid: "m" }, "1.1"], [3, "kubelet/n", patch, "1.2"]])
+  expect(after(sent, ...returns("static"))).toBeUndefined()
+  expect(after(...returns("static"), sent)).toContain("did not report")
+  expect(after(sent, ...returns("other"))).toContain("did not report")
+})

@@ -136,6 +136,8 @@ const outcomesAreReported = needing(["clients", "controllers", "kubelets", "sche
     const forgotten = new Set<string>()
     /** The mirror pods that a kubelet has asked to delete. It reports no later response for them. */
     const unwanted = new ByActor<true>()
+    /** The requests that were pending when their static pod was forgotten. It may return before the response. */
+    const abandoned = new WeakSet<Sent>()
     const manifests = new Manifests()
     /** A kubelet reports nothing for a deleted pod, and the deletion may overtake the last response. */
     const isGone = (uid: string): boolean => {
@@ -150,7 +152,7 @@ const outcomesAreReported = needing(["clients", "controllers", "kubelets", "sche
       if (sent === undefined || request === "patch nodes") return true
       if (request === "delete pods") return isSwept(history, requester, sent.key)
       if (request !== "patch pods/status" || ending.type !== "request.answered") return false
-      return isGone(ending.uid ?? "") || unwanted.get(actor, ending.uid ?? "") === true
+      return abandoned.has(sent) || isGone(ending.uid ?? "") || unwanted.get(actor, ending.uid ?? "") === true
     }
     return (line) => {
       const { actor, at_ms, entity, event } = line
@@ -180,6 +182,11 @@ const outcomesAreReported = needing(["clients", "controllers", "kubelets", "sche
         requester.at_ms = at_ms
         if (silent !== undefined) {
           return `${actor} did not report its ${silent.request}, which ended at line ${silent.line.seq}`
+        }
+      }
+      if (event.type === "podWorker.forgotten") {
+        for (const sent of requester.sent.values()) {
+          if (now.pods.named(sent.key)?.metadata.annotations?.[mirrorKey] === entity) abandoned.add(sent)
         }
       }
       const isTaken = event.type === "podWorker.terminating" && event.reason === "removed"
