@@ -5,9 +5,10 @@
  */
 import type { History } from "#properties/framework/history.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
+import { podOrStatic } from "#properties/kubelet/manifests.ts"
 import { NodeFaults } from "#properties/kubelet/node-faults.ts"
-import { type Hook, hookDuration_ms } from "#properties/kubelet/programs.ts"
-import type { StartedRun } from "#properties/kubelet/runs.ts"
+import { containerOf, type Hook, hookDuration_ms, isPortClosed } from "#properties/kubelet/programs.ts"
+import { Runs, type StartedRun } from "#properties/kubelet/runs.ts"
 import { onMachine_ms, type Wait } from "#properties/kubelet/waits/wait.ts"
 
 /** The latest time at which a hook begins that is due at `due_ms`. A pause or a slow runtime delays it. */
@@ -23,11 +24,24 @@ const hookStart_ms = (history: History, machine: string, due_ms: number): number
   return start_ms
 }
 
+/** The containers of a pod share its ports, so these runs may answer the hook's request. */
+const listenersOf = (history: History, run: StartedRun, { httpGet }: Hook): ReadonlyArray<StartedRun> => {
+  const container = httpGet && containerOf(podOrStatic(history, run.podUid), run.name)
+  if (httpGet === undefined || container === undefined) return []
+  const runs = history.part(Runs).started(run.podUid)
+  return runs.filter(({ name, program }) => name !== run.name && !isPortClosed([program], container, { httpGet }))
+}
+
 /** The latest time at which the hook ends, if it is due at `due_ms` and may run for `limit_ms`. */
 export const hookEnd_ms = (history: History, run: StartedRun, hook: Hook, due_ms: number, limit_ms: number): number => {
   const start_ms = hookStart_ms(history, run.machine, due_ms)
-  const age_ms = onMachine_ms(history, start_ms + request_ms - run.started.at_ms)
-  return start_ms + onMachine_ms(history, Math.min(limit_ms, hookDuration_ms(run.program, hook, age_ms)))
+  const others = listenersOf(history, run, hook).filter(
+    ({ exits, started }) => started.at_ms <= start_ms && (exits[0]?.at_ms ?? Infinity) >= due_ms
+  )
+  const durations_ms = [run, ...others].map(({ program, started }) =>
+    hookDuration_ms(program, hook, onMachine_ms(history, start_ms + request_ms - started.at_ms))
+  )
+  return start_ms + onMachine_ms(history, Math.min(limit_ms, Math.max(...durations_ms)))
 }
 
 export const postStartWaits = (history: History, run: StartedRun, hook: Hook | undefined): ReadonlyArray<Wait> => {
