@@ -172,6 +172,25 @@ it("a running pod that stays Pending is known only while its container's postSta
   expect(pending("c1")).toContain("has phase Pending")
 })
 
+it("another container blocks a postStart hook only if it has the hook's port and hangs", () => {
+  const lifecycle = { postStart: { httpGet: { path: "/", port: 8080 } } }
+  const pendingBeside = (other) => {
+    const outcomes = new Outcomes().put(0, "pods", objectOf("Pod", "web", {
+      spec: { nodeName: "one", containers: [{ name: "other" }, { name: "main", lifecycle }] },
+      status: { phase: "Pending" } }))
+    for (const [name, program] of [["other", other], ["main", { ports: [8080] }]]) {
+      const identity = { podUid: "web", namespace: "default", pod: "web", name }
+      const created = { type: "container.created", ...identity, program: { kind: "server", ...program } }
+      outcomes.event(0, "container-runtime/one", created, name)
+      outcomes.event(0, "container-runtime/one", { type: "container.started", ...identity }, name)
+    }
+    return outcomes.check("kubelet.running-status-converges")
+  }
+  expect(pendingBeside({ ports: [8080], hangAfter_ms: 0 })).toBe("blocked-by-post-start-hook")
+  expect(pendingBeside({ ports: [8080] })).toContain("has phase Pending")
+  expect(pendingBeside({ ports: [81], hangAfter_ms: 0 })).toContain("has phase Pending")
+})
+
 it("a headless label is known only if the Service has been headless", () => {
   const service = (clusterIP: string) => objectOf("Service", "web", { spec: { clusterIP, selector: {} } })
   const labels = { "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io",

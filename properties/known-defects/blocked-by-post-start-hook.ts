@@ -8,18 +8,18 @@ import type { History } from "#properties/framework/history.ts"
 import { statusesOf } from "#properties/kubelet/facts.ts"
 import { mayNeverAnswerHook } from "#properties/kubelet/programs.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
+import { listenersOf } from "#properties/kubelet/waits/hooks.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 
-/** True if a container has started, its program may never respond to the hook, and the kubelet has not reported it. */
+/** True if a container has started, its hook may never get a response, and the kubelet has not reported it. */
 const isBlockedByHook = (history: History, pod: Pod): boolean =>
   containersOf(pod.spec).some((container) => {
-    if (container.lifecycle?.postStart === undefined) return false
+    const hook = container.lifecycle?.postStart
     const run = history.part(Runs).started(pod.metadata.uid, container.name).at(-1)
-    return (
-      run !== undefined &&
-      mayNeverAnswerHook(run.program, container) &&
-      !statusesOf(pod).some(({ containerID }) => containerID === run.id)
-    )
+    if (hook === undefined || run === undefined) return false
+    if (statusesOf(pod).some(({ containerID }) => containerID === run.id)) return false
+    const others = listenersOf(history, run, hook).filter(({ exits }) => exits.length === 0)
+    return [run, ...others].some(({ program }) => mayNeverAnswerHook(program, container))
   })
 
 const cause = (finding: Finding, history: History): boolean => {
@@ -31,7 +31,7 @@ const cause = (finding: Finding, history: History): boolean => {
 export const blockedByHook: KnownDefect = {
   name: "blocked-by-post-start-hook",
   says: "a postStart hook that never returns blocks its pod's status, probes and activeDeadlineSeconds",
-  requires: "A container has started, is not yet reported, and its program may never answer the hook",
+  requires: "A container has started, is not yet reported, and the program that its hook calls may never answer",
   source: "kubernetes/kubernetes#113606",
   scenario: "examples/known-defects/blocked-by-post-start-hook.scenario.yaml",
   isSimulated: true,

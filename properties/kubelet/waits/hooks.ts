@@ -25,7 +25,7 @@ const hookStart_ms = (history: History, machine: string, due_ms: number): number
 }
 
 /** The containers of a pod share its ports, so these runs may answer the hook's request. */
-const listenersOf = (history: History, run: StartedRun, { httpGet }: Hook): ReadonlyArray<StartedRun> => {
+export const listenersOf = (history: History, run: StartedRun, { httpGet }: Hook): ReadonlyArray<StartedRun> => {
   const container = httpGet && containerOf(podOrStatic(history, run.podUid), run.name)
   if (httpGet === undefined || container === undefined) return []
   const runs = history.part(Runs).started(run.podUid)
