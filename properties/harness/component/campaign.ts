@@ -52,8 +52,9 @@ export const defaultRuns = { virtual: 30, real: 3 }
 export const run_min_ms = 30_000
 /** Runs that begin together in real time would make each other's processes slow to start. */
 const stagger_ms = 5_000
-/** A run in real time is planned to end this long before the time limit. Any run is stopped this long after it. */
+/** A generated run in real time is planned to end this long before the time limit. Others stop this long after it. */
 const margin_ms = 1_000
+const overrun_max_ms = 30_000 // ASSUMED
 const progressInterval_ms = 250
 const savedInputs_max = 5
 
@@ -108,9 +109,11 @@ export class ComponentCampaign {
   }
 
   *#tasks(): Iterable<Effect.Effect<void>> {
-    const { cast, jobs, shard } = this.#plan
+    const { cast, given, jobs, shard } = this.#plan
     const isReal = cast.clock === "real"
-    const limit = withTimeLimit(this.#context.signal, this.#left_ms + margin_ms)
+    // Such a run ends by itself. A slow host delays its end, and stopping it would lose its verdict.
+    const isPlanned = isReal && given === undefined
+    const limit = withTimeLimit(this.#context.signal, this.#left_ms + (isPlanned ? overrun_max_ms : margin_ms))
     const stop = AbortSignal.any([limit, this.#failedFast.signal])
     const isFirstOfAll = (count: number): boolean => count === 0 && this.#tally.suiteRuns.length === 0
     const mayBegin = (count: number): boolean =>
@@ -132,7 +135,9 @@ export class ComponentCampaign {
     const chosen = await this.#inputs.at(position)
     const { origin } = chosen
     if (chosen.entry !== undefined) return { index, origin, about: chosen.entry.name, source: chosen.entry.input }
-    const limit = cast.clock === "real" && { limit_ms: this.#left_ms - margin_ms }
+    // A slow start of the command must not use up a short limit.
+    const available_ms = Math.max(this.#left_ms, Math.min(this.#limit_ms, run_min_ms))
+    const limit = cast.clock === "real" && { limit_ms: available_ms - margin_ms }
     return { index, origin, about: chosen.area, source: { seed, index, about: chosen.area, ...limit } }
   }
 
