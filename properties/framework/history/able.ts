@@ -6,6 +6,7 @@
  * The same interruptions bound the views of a client (client-views.ts).
  */
 import type { Line } from "#model/events.ts"
+import { machineOf } from "#properties/framework/faults.ts"
 import { caughtUp_ms, elected_ms, reported_ms, sync_ms, viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { type ClientKind, externalProcessOf, kindOfProcess } from "#properties/framework/history/clients.ts"
 import { elections, type FaultLog } from "#properties/framework/history/fault-log.ts"
@@ -54,6 +55,12 @@ export class Able {
   /** The process that does the component's work now; undefined while an election has no leader. */
   actor(component: string): string | undefined {
     return elections.has(component) ? this.#leaderOf(component)?.actor : component
+  }
+
+  /** True for a process whose machine no longer existed at that time. */
+  hasVanished(component: string, at_ms: number): boolean {
+    const { vanished_ms } = this.#log
+    return vanished_ms.size > 0 && (vanished_ms.get(machineOf(component)) ?? Infinity) <= at_ms
   }
 
   #leaderOf(component: string): Leader | undefined {

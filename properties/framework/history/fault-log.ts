@@ -93,6 +93,8 @@ export class FaultLog {
   readonly launches: Array<Period> = [{ from_ms: 0, to_ms: Infinity }]
   /** By process: when it first started. */
   readonly firstStarts_ms = new Map<string, number>()
+  /** By machine: when it ceased to exist. */
+  readonly vanished_ms = new Map<string, number>()
   hasProcesses = false
   /** When the external process opened its first watch. */
   watching_ms = Infinity
@@ -273,6 +275,7 @@ export class FaultLog {
         return this.#change(line, { restarted_ms: at_ms })
       }
       case "machine.vanished":
+        this.vanished_ms.set(machine, at_ms)
         // The processes of a machine that no longer exists will never restart.
         for (const name of this.#down) if (name.endsWith(`/${machine}`)) this.#down.delete(name)
         for (const key of this.#open.keys()) if (key.endsWith(`/${machine}`)) this.#end(key, line)

@@ -9,6 +9,8 @@ const retryBackoff: Exemption = { name: "retry-backoff" }
 const unable: Exemption = { name: "unable-to-work", atMost_ms: unable_max_ms }
 /** The component was unable to work, or busy with other requests. */
 const stopped: Exemption = { name: "clock-stopped" }
+/** The responsible process will never run again. Other properties demand that its Node and pods are removed. */
+const vanished: Exemption = { name: "machine-vanished" }
 
 export interface Deadline {
   /** "exempt": an exemption without a time bound applies, so nothing is waited for. */
@@ -60,6 +62,9 @@ export const deadlineOf = (
   if (from_ms === Infinity) return { state: "exempt", exemptions }
   const elapsed_ms = now_ms - from_ms
   if (elapsed_ms < within_ms) return { state: "pending", exemptions }
+  if (by !== undefined && able.hasVanished(by, now_ms)) {
+    return { state: "exempt", exemptions: [...exemptions, vanished] }
+  }
   if (running_ms !== undefined) {
     const isOverdue = running_ms(from_ms, now_ms) >= within_ms
     return isOverdue ? { state: "overdue", exemptions } : { state: "pending", exemptions: [...exemptions, stopped] }
