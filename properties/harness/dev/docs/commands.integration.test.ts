@@ -115,8 +115,8 @@ beforeAll(async () => {
     cpSync(packageFile(file), join(checkout, file))
   }
   symlinkSync(packageFile("node_modules"), join(checkout, "node_modules"))
-  // The build keeps this library if it is current.
-  cpSync(packageFile("dist/lib"), join(checkout, "dist/lib"), { recursive: true })
+  // The build keeps these files if they are current.
+  cpSync(packageFile("dist"), join(checkout, "dist"), { recursive: true })
   await succeed("npm run build -- --cli", checkout)
 })
 afterAll(() => rmSync(directory, { recursive: true }))
