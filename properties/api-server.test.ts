@@ -8,11 +8,25 @@ import type { LeadsTo } from "#properties/framework/property.ts"
 it("an API server that does not report SIGTERM must still stop serving", () => {
   const property = named(properties, "api-server.no-requests-after-shutdown")
   const signal: Given = [1_000, "machine/cp-0", { type: "process.terminating", process: "api-server/0" }]
-  const reads = (at_ms: number): Given => [at_ms, "api-server/0", { type: "read.requested" }]
+  const reads = (at_ms: number): Given => [at_ms, "api-server/0", { type: "read.requested", resource: "pods" }]
   expect(broken(property, [signal, reads(1_000)])).toBeUndefined()
   expect(broken(property, [signal, reads(1_001)])).toContain("began read.requested")
   expect(broken(property, [signal, [2_000, "api-server/0", { type: "apiServer.started" }], reads(3_000)]))
     .toBeUndefined()
+})
+
+it("after SIGTERM an API server may begin only a write that was unanswered before", () => {
+  const property = named(properties, "api-server.no-requests-after-shutdown")
+  const deletion = { verb: "delete", resource: "widgets.example.com" }
+  const sent = (at_ms, key) => [at_ms, "user/0", { type: "request.sent", ...deletion, key }, "1.1"]
+  const answered = [500, "user/0", { type: "request.answered", code: 404 }, "1.1"]
+  const signal = [1_000, "machine/cp-0", { type: "process.terminating", process: "api-server/0" }]
+  const key = "/registry/widgets.example.com/default/a"
+  const begins = [2_000, "api-server/0", { type: "write.requested", ...deletion, key }]
+  expect(broken(property, [sent(0, "default/a"), signal, begins])).toBeUndefined()
+  expect(broken(property, [signal, sent(1_500, "default/a"), begins])).toContain("after SIGTERM")
+  expect(broken(property, [sent(0, "default/b"), signal, begins])).toContain("after SIGTERM")
+  expect(broken(property, [sent(0, "default/a"), answered, signal, begins])).toContain("after SIGTERM")
 })
 
 it("an API server must become ready until its machine signals it to stop, whatever it reports", () => {

@@ -11,9 +11,8 @@ import { requestProperties } from "#properties/api-server/requests.ts"
 import { serviceProperties } from "#properties/api-server/services.ts"
 import { resetNeedsCompaction } from "#properties/api-server/relists.ts"
 import { servingProperties } from "#properties/api-server/serving.ts"
-import {
-  always, leadsTo, type Property, satisfied, sharing, sometimes, type Traits
-} from "#properties/framework/property.ts"
+import { noRequestsAfterShutdown } from "#properties/api-server/shutdown.ts"
+import { leadsTo, type Property, sharing, sometimes, type Traits } from "#properties/framework/property.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
 import { dialTimeout_ms } from "#model/limits/hardware.ts"
 import { customResourceProperties } from "#properties/api-server/custom-resources.ts"
@@ -27,22 +26,6 @@ const readiness = leadsTo({ id: "api-server.becomes-ready",
   each: ["apiServer.started", "apiServer.becameUnready"], until: ["apiServer.becameReady", "process.terminating"],
   // It dials etcd, and lists every resource. A list whose response the last fault has lost must first time out.
   within_ms: dialTimeout_ms + requestTimeout_ms + 2 * slack_ms })
-
-/** A request in the same instant was already accepted. The machine reports the signal, whatever the server does. */
-const closed = always("api-server.no-requests-after-shutdown",
-  "an API server that received SIGTERM begins no new read or write", [], () => {
-    const since_ms = new Map<string, number>()
-    return ({ actor, at_ms, entity, event }) => {
-      if (event.type === "process.terminating") since_ms.set(event.process, at_ms)
-      else if (event.type === "apiServer.draining") since_ms.set(actor, since_ms.get(actor) ?? at_ms)
-      else if (event.type === "apiServer.started") since_ms.delete(actor)
-      else return at_ms > (since_ms.get(actor) ?? Infinity) ? `${actor} began ${event.type} ${entity} after SIGTERM`
-        : satisfied
-      return undefined
-    }
-  }, ["process.terminating", "apiServer.started", "apiServer.draining", "read.requested", "write.requested"], {
-    trust: "stated"
-  })
 
 const reached: ReadonlyArray<Property> = [
   sometimes({ id: "api-server.request-retried-after-delay", says: "a request is told to retry later, and is retried",
@@ -78,6 +61,6 @@ const traits: Traits = { checkedWith: "api-server" }
 
 export const properties: ReadonlyArray<Property> = sharing(traits, [
   ...objectProperties, ...lastStateProperties, ...namespaceProperties, ...serviceProperties,
-  ...servingProperties, ...customResourceProperties, ...order, closed, readiness, priorityFollowsClass,
+  ...servingProperties, ...customResourceProperties, ...order, noRequestsAfterShutdown, readiness, priorityFollowsClass,
   ...requestProperties, resetNeedsCompaction, ownEndpointsPublished, ...reached
 ])
