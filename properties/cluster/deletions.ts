@@ -21,6 +21,7 @@ import { beginsDeletion, writersAndFaults } from "#properties/controller/decisio
 import { type Past, pastOfWrite } from "#properties/controller/past.ts"
 import { hashOf } from "#properties/controller/revisions.ts"
 import { isSurplusOfDaemonSet } from "#properties/controllers/daemon-set/outcomes.ts"
+import { mayReachThreshold } from "#properties/controllers/pod-gc/threshold.ts"
 import { isSurplusOfStatefulSet } from "#properties/controllers/stateful-set/outcomes.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { always, needing, type Property, satisfied } from "#properties/framework/property.ts"
@@ -55,11 +56,10 @@ const exceedsHistory = (count: number, limit = Infinity): boolean => count > lim
 const reasons: { readonly [R in Resource]?: (past: Past, object: Objects[R]) => boolean } = {
   pods: (past, pod) => {
     const { kind } = controllerOf(pod) ?? {}
-    const { limits, now } = past.history
     const isReplica = kind === "ReplicaSet" || kind === "ReplicationController" || kind === "Job"
     return (isReplica && !isOver(pod)) || isNodeLost(past, pod)
       || isSurplusOfStatefulSet(past, pod) || isSurplusOfDaemonSet(past, pod)
-      || (isOver(pod) && now.pods.all().length >= limits.terminatedPods_max)
+      || (isOver(pod) && mayReachThreshold(past.history, past.views, pod))
   },
   replicasets: (past, set) => set.spec.replicas === 0 && set.status.replicas === 0
     && past.owner("deployments", set).some((owner) =>

@@ -10,6 +10,7 @@ import type { LabelSelector } from "#model/objects/metadata.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { objectsOf } from "#properties/controller/description.ts"
+import { mayReachThreshold } from "#properties/controllers/pod-gc/threshold.ts"
 import { type History, isChange } from "#properties/framework/history.ts"
 import { viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { writerOf } from "#properties/framework/history/clients.ts"
@@ -71,13 +72,10 @@ export const creationBy = <R extends Resource>(
 export const isDisrupted = ({ status }: Pod): boolean =>
   status.conditions?.some(({ type }) => type === "DisruptionTarget") === true
 
-const mayBeCollected = ({ limits, now }: History, views: PossibleViews, pod: Pod): boolean => {
+const mayBeCollected = (history: History, views: PossibleViews, pod: Pod): boolean => {
   if (isDisrupted(pod)) return true
   if (!isOver(pod)) return false
-  return (
-    views.versions("nodes", pod.spec.nodeName ?? "").includes(undefined) ||
-    now.pods.all().length >= limits.terminatedPods_max
-  )
+  return views.versions("nodes", pod.spec.nodeName ?? "").includes(undefined) || mayReachThreshold(history, views, pod)
 }
 
 /**

@@ -8,18 +8,21 @@ import type { ApiObject, Objects, Resource } from "#model/kinds.ts"
 import { isManagersWrite } from "#properties/controller/decisions.ts"
 import { lag_ms, recentStates, recentStatesByName } from "#properties/framework/specification/recent.ts"
 import type { History } from "#properties/framework/history.ts"
+import type { PossibleViews } from "#properties/framework/history/possible-views.ts"
 import type { Request } from "#properties/framework/history/requests.ts"
 import type { View } from "#properties/framework/history/versioned.ts"
 
 /** The states of objects from some time until the current event. Each list has the newest state first. */
 export class Past {
   readonly history: History
+  readonly views: PossibleViews
   /** By resource: when its period begins. */
   readonly from_ms: (resource: Resource) => number
 
-  constructor(history: History, from_ms: (resource: Resource) => number) {
+  constructor(history: History, views: PossibleViews) {
     this.history = history
-    this.from_ms = from_ms
+    this.views = views
+    this.from_ms = (resource) => views.observedUntil_ms(resource)
   }
 
   #view<R extends Resource>(resource: R): View<Objects[R], "owner"> {
@@ -54,6 +57,6 @@ export class Past {
 export const pastOfWrite = (history: History, line: Line): Past | undefined => {
   if (!isManagersWrite(history, line)) return undefined
   const views = history.views.of(line, { decidedSince_ms: line.at_ms - lag_ms })
-  return new Past(history, (resource) => views.observedUntil_ms(resource))
+  return new Past(history, views)
 }
 export const isUpdate = ({ verb }: Request["event"]): boolean => verb === "update" || verb === "patch"

@@ -115,3 +115,23 @@ it("a pod may be deleted long after its removal only in a pass that has many pod
   expect(deletedAfter(300, 30_000, true)).toContain("no view allows")
   expect(deletedAfter(3, 30_000)).toContain("no view allows")
 })
+
+it("a removed pod counts toward the threshold only if it had terminated and a view still has it", () => {
+  const deletedAfter = (wait_ms, phase, name = "worker") => {
+    const commits = new Commits()
+    const other = podOf(name, "other", bound, { phase })
+    return broken(forces, [
+      [-1, "world", { type: "run.started", terminatedPods_max: 1 }],
+      commits.put(0, "nodes", nodeOf("n")),
+      commits.put(0, "pods", podOf("web", "u", bound, { phase: "Failed" })),
+      commits.put(0, "pods", other),
+      commits.drop(100_000, "pods", other),
+      deletes(100_000 + wait_ms)
+    ])
+  }
+  expect(deletedAfter(10, "Failed")).toBeUndefined()
+  expect(deletedAfter(10, "Running")).toContain(refusal)
+  expect(deletedAfter(20_000, "Failed")).toContain(refusal)
+  // The pass deletes this pod first, so a second deletion is one too many.
+  expect(deletedAfter(10, "Failed", "api")).toContain(refusal)
+})

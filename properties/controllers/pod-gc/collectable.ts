@@ -4,6 +4,7 @@ import type { Line } from "#model/events.ts"
 import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
+import { removedButCounted } from "#properties/controllers/pod-gc/threshold.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { slow, sync_ms } from "#properties/framework/history/bounds.ts"
 import type { ClientKind } from "#properties/framework/history/clients.ts"
@@ -71,8 +72,8 @@ export const passBegan_ms = (history: History): number => {
   return able.observedUntil_ms(clientOf(history), "", at_ms - sync_ms)
 }
 
-export const exceedsThreshold = ({ limits }: History, { pods }: Stored, pod: Pod): boolean =>
-  isOver(pod) && limits.terminatedPods_max > 0 && pods.all().filter(isOver).length > limits.terminatedPods_max
+export const exceedsThreshold = ({ limits }: History, { pods }: Stored, pod: Pod, removed = 0): boolean =>
+  isOver(pod) && limits.terminatedPods_max > 0 && pods.all().filter(isOver).length + removed > limits.terminatedPods_max
 
 /** A pass marks and deletes one pod after the other, with 20 requests a second (gcUnscheduledTerminating, v1.36). */
 const perPod_ms = 100
@@ -101,7 +102,8 @@ const mayCollectSince = (history: History, key: string, since_ms: number): boole
     if (pod === undefined) return false
     const { nodeName = "" } = pod.spec
     const isNodeGone = mayBeGone(history, nodeName, since_ms)
-    const rest = { pod, isNodeGone, exceedsThreshold: exceedsThreshold(history, now, pod), hasMarked: false }
+    const removed = removedButCounted(history, views, pod)
+    const rest = { pod, isNodeGone, exceedsThreshold: exceedsThreshold(history, now, pod, removed), hasMarked: false }
     return views.versions("nodes", nodeName).some((node) => isCollectable({ ...rest, node: node ?? null }))
   })
 }
