@@ -68,6 +68,8 @@ export class FaultLog {
     "machine.shutdownBegan",
     "machine.powerLost",
     "machine.poweredOff",
+    "machine.hung",
+    "machine.reset",
     "machine.unitsStarted",
     "machine.vanished",
     "machine.diskChanged",
@@ -117,6 +119,8 @@ export class FaultLog {
   readonly #disks = new Map<string, ValueHistory<ReadonlyArray<DiskPeriod>>>()
   /** The processes that are not running, and each machine that is down as "machine/<name>". */
   readonly #down = new Set<string>()
+  /** By machine whose kernel hangs: the keys in `#open` of the faults that only wait for its reset. */
+  readonly #hung = new Map<string, Array<string>>()
   #isReplaced = false
 
   constructor(moment: Moment) {
@@ -169,7 +173,7 @@ export class FaultLog {
       case "fault.injected":
         return this.#noteInjection(line, event.fault)
       case "fault.ended":
-        return this.#end(`fault ${event.fault.id}`, line)
+        return this.#noteEnd(line, event.fault)
       case "member.dataLost":
         return this.#change(line, { hasLostData: true, healed_ms: undefined })
       default:
@@ -202,6 +206,19 @@ export class FaultLog {
       this.#byMachine.set(machine, [...(this.#byMachine.get(machine) ?? []), interruption])
     }
     if (!lasting.has(fault.type)) this.#end(key, line)
+  }
+
+  /** The end of `kernel.hang` only requests a reset. The BMC may be unable to carry that out for minutes. */
+  #noteEnd(line: Line, fault: Fault): void {
+    const key = `fault ${fault.id}`
+    const untilReset = fault.type === "kernel.hang" ? this.#hung.get(fault.machine) : undefined
+    if (untilReset === undefined) this.#end(key, line)
+    else untilReset.push(key)
+  }
+
+  #endHang(line: Line): void {
+    for (const key of this.#hung.get(line.entity) ?? []) this.#end(key, line)
+    this.#hung.delete(line.entity)
   }
 
   #noteExternal(line: Line): void {
@@ -268,6 +285,10 @@ export class FaultLog {
         return this.#change(line, { hasClockSkew: true })
       case "machine.diskChanged":
         return this.#noteDisk(line, event.disk)
+      case "machine.hung":
+        return void this.#hung.set(machine, [])
+      case "machine.reset":
+        return this.#endHang(line)
       case "machine.unitsStarted": {
         const hasRebooted = this.#down.delete(`machine/${machine}`)
         const isHealed = this.faulty.length > 0 && this.faulty.at(-1)!.to_ms !== Infinity
@@ -283,6 +304,7 @@ export class FaultLog {
       // Before its first boot a machine has no processes that could exit.
       case "machine.powerLost":
       case "machine.poweredOff":
+        this.#endHang(line)
         this.#down.add(`machine/${machine}`)
         return this.#change(line, { hasLostMachine: true })
       default:
