@@ -27,6 +27,11 @@ describe("a pull of an image that is present", () => {
   it("is invalid after the queue was empty", () => {
     expect(pulledAgain(11_000, image(9_000, "pulled", "job"))).toContain("already present")
   })
+  it("may repeat a failed pull only after the kubelet restarted", () => {
+    const failed = [image(9_000, "pulled", "job"), image(9_000, "pullBegan", "web"), image(10_000, "pullFailed", "web")]
+    expect(pulledAgain(20_000, starts(3_000, "kubelet"), ...failed)).toBeUndefined()
+    expect(pulledAgain(20_000, ...failed)).toContain("already present")
+  })
   it("is valid once after the kubelet restarted", () => {
     const restarted = [starts(3_000, "kubelet"), image(9_000, "pulled", "job")]
     expect(pulledAgain(9_000, ...restarted)).toBeUndefined()

@@ -112,6 +112,8 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
     /** By node: when the current sequence of pulls began, when the last pull ended, and the image in progress. */
     const chains = new Map<string, { readonly began_ms: number; readonly ended_ms: number; readonly image?: string }>()
     /** By key: the start of the kubelet process that asked for the last pull. */
+    const askedBy = new Map<string, number | undefined>()
+    /** The same for the last pull that succeeded. Only that verifies an image (image_pull_manager.go, v1.36). */
     const pulledBy = new Map<string, number | undefined>()
     const unreported = new UnreportedRemovals()
     return (line) => {
@@ -133,7 +135,10 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
         }
         case "image.pulled":
         case "image.pullFailed":
-          if (event.type === "image.pulled") present.set(key, at_ms)
+          if (event.type === "image.pulled") {
+            present.set(key, at_ms)
+            pulledBy.set(key, askedBy.get(key))
+          }
           // An earlier kubelet's pull completes outside the queue, whose own pull is still in progress.
           if ((chains.get(node)?.image ?? entity) !== entity) return undefined
           chains.set(node, { began_ms: chains.get(node)?.began_ms ?? at_ms, ended_ms: at_ms })
@@ -148,7 +153,7 @@ export const pullsByPolicy = always("container-runtime.pull-policy-respected",
           const since_ms = present.get(key)
           const kubelet = history.processes.get(`kubelet/${node}`)?.started
           const isUnverified = pulledBy.get(key) !== kubelet
-          pulledBy.set(key, kubelet)
+          askedBy.set(key, kubelet)
           const chain = chains.get(node)
           const decided_ms = decidedAt_ms(history, node)
           // Kubernetes' kubelet asks for the size of a pulled image before it takes the next pull from its queue.
