@@ -59,9 +59,12 @@ const viewsOf = (caches: Stored, cronJob: CronJob, origin: Origin<Write>): Reado
     const current = withRunningJobs(cronJob, history)
     return timesFor(cronJob, write.scheduled_ms, clock).map((now_ms) => viewAt(caches, current, { ...origin, now_ms }))
   }
-  // A time that was due at any earlier moment is still due without the deadline.
+  // A time that was due at an earlier moment is usually still due without the deadline. In an irregular schedule,
+  // mostRecentScheduleTime may find it only from the start of the deadline's window.
   const { startingDeadlineSeconds: _, ...spec } = cronJob.spec
-  return [clock.to_ms, clock.from_ms].map((now_ms) => viewAt(caches, { ...cronJob, spec }, { ...origin, now_ms }))
+  return [{ ...cronJob, spec }, cronJob].flatMap((variant) =>
+    [clock.to_ms, clock.from_ms].map((now_ms) => viewAt(caches, variant, { ...origin, now_ms }))
+  )
 }
 
 const writeOf = ({ change, line, object, previous, resource }: Commit, history: History): Write | undefined => {
