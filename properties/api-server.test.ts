@@ -2,6 +2,7 @@
 import { expect, it } from "vitest"
 import { properties } from "#properties/api-server.ts"
 import { broken, type Given, lined, named } from "#properties/testing/history.ts"
+import { Outcomes } from "#properties/testing/outcomes.ts"
 import { History } from "#properties/framework/history.ts"
 import type { LeadsTo } from "#properties/framework/property.ts"
 
@@ -27,6 +28,15 @@ it("after SIGTERM an API server may begin only a write that was unanswered befor
   expect(broken(property, [signal, sent(1_500, "default/a"), begins])).toContain("after SIGTERM")
   expect(broken(property, [sent(0, "default/b"), signal, begins])).toContain("after SIGTERM")
   expect(broken(property, [sent(0, "default/a"), answered, signal, begins])).toContain("after SIGTERM")
+})
+
+it("a list after SIGTERM is exempt only for a custom resource", () => {
+  const listing = (resource) => new Outcomes()
+    .event(1_000, "machine/cp-0", { type: "process.terminating", process: "api-server/0" })
+    .event(2_000, "api-server/0", { type: "read.requested", resource })
+    .check("api-server.no-requests-after-shutdown")
+  expect(listing("widgets.example.com")).toBe("unknown-arrival")
+  expect(listing("customresourcedefinitions")).toContain("after SIGTERM")
 })
 
 it("an API server must become ready until its machine signals it to stop, whatever it reports", () => {

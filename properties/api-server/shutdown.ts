@@ -7,7 +7,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { isCustom } from "#model/kinds/catalogue.ts"
-import { always, type Property, satisfied } from "#properties/framework/property.ts"
+import { always, type Exemption, type Property, satisfied } from "#properties/framework/property.ts"
 
 interface Shutdown {
   readonly since_ms: number
@@ -15,11 +15,14 @@ interface Shutdown {
   readonly unanswered: ReadonlySet<string>
 }
 
-/** A request in the same instant was already accepted. No event shows when a client has sent a read. */
+const unknownArrival: Exemption = {
+  name: "unknown-arrival",
+  reason: "A list of a custom resource may have waited for its definition, and no event shows when it was sent."
+}
+
+/** A request in the same instant was already accepted. */
 const mayBeAccepted = ({ at_ms, event }: Line, { since_ms, unanswered }: Shutdown): boolean =>
-  at_ms <= since_ms ||
-  (event.type === "write.requested" && unanswered.has(`${event.verb} ${event.key}`)) ||
-  (event.type === "read.requested" && isCustom(event.resource))
+  at_ms <= since_ms || (event.type === "write.requested" && unanswered.has(`${event.verb} ${event.key}`))
 
 export const noRequestsAfterShutdown: Property = always(
   "api-server.no-requests-after-shutdown",
@@ -49,6 +52,7 @@ export const noRequestsAfterShutdown: Property = always(
         default: {
           const shutdown = shutdowns.get(actor)
           if (shutdown === undefined || mayBeAccepted(line, shutdown)) return satisfied
+          if (event.type === "read.requested" && isCustom(event.resource)) return unknownArrival
           return `${actor} began ${event.type} ${entity} after SIGTERM`
         }
       }
