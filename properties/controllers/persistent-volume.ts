@@ -30,7 +30,7 @@ const immediateIsBound = leadsTo({
     && now.storageclasses.named(claim.spec.storageClassName ?? "")?.volumeBindingMode === "Immediate",
   unless: [{ ...unusableVolume, when: (claim, { history }) => namesUnusableVolume(history, claim) }],
   // After several failures in a row, the driver waits for its longest backoff.
-  // It and the controller manager both work on the claim, so the deadline runs on the clock of the whole cluster.
+  // The claim needs the driver and the controller manager, so the deadline runs on the clock of the whole cluster.
   afterRecovery: true, within_ms: sync_ms + slow(driverRetry_ms_max),
   detail: () => "it is Pending, expected Bound"
 })

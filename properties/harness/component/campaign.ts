@@ -111,7 +111,7 @@ export class ComponentCampaign {
   *#tasks(): Iterable<Effect.Effect<void>> {
     const { cast, given, jobs, shard } = this.#plan
     const isReal = cast.clock === "real"
-    // Such a run ends by itself. A slow host delays its end, and stopping it would lose its verdict.
+    // A generated run in real time ends by itself. A slow host delays that end, and a stopped run has no verdict.
     const isPlanned = isReal && given === undefined
     const limit = withTimeLimit(this.#context.signal, this.#left_ms + (isPlanned ? overrun_max_ms : margin_ms))
     const stop = AbortSignal.any([limit, this.#failedFast.signal])
