@@ -34,12 +34,13 @@ export class Outcomes {
   readonly #isExternal: boolean
 
   constructor({
-    isRecording = false, isExternal = false, replaced = "controller-manager", resources = [] as ReadonlyArray<string>
+    isRecording = false, isExternal = false, replaced = "controller-manager", resources = [] as ReadonlyArray<string>,
+    limits = {}
   } = {}) {
     this.#isExternal = isExternal
-    if (isExternal) this.event(0, "world", { type: "run.started", workers: [], replaced, resources })
+    if (isExternal) this.event(0, "world", { type: "run.started", workers: [], replaced, resources, ...limits })
     else if (!isRecording) {
-      this.event(0, "world", { type: "run.started", workers: [] })
+      this.event(0, "world", { type: "run.started", workers: [], ...limits })
         .event(0, "machine/cp-0", { type: "process.started", process: manager })
     }
     this.put(0, "namespaces", objectOf("Namespace", "default"))

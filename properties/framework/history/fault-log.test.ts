@@ -1,5 +1,9 @@
-import { expect, it } from "vitest"
+import { expect, it, onTestFinished, vi } from "vitest"
+import { Bmc } from "#impl/hardware/bmc.ts"
 import { FaultLog } from "#properties/framework/history/fault-log.ts"
+import { judging } from "#properties/harness/engine/mode/checks.ts"
+import { readSavedInput, runInputOf } from "#properties/harness/engine/mode/stored.ts"
+import { run } from "#properties/harness/engine/run.ts"
 import { lined } from "#properties/testing/history.ts"
 
 it("a kernel's hang interrupts until its own machine is reset, and no longer", () => {
@@ -20,4 +24,12 @@ it("a kernel's hang interrupts until its own machine is reset, and no longer", (
   expect(ended_ms(hung, ofMachine(100, "machine.powerLost"))).toBe(100)
   expect(ended_ms(hung, ofMachine(5, "machine.reset"))).toBe(10)
   expect(ended_ms(ofMachine(0, "machine.hung", "cp-1"))).toBe(10)
+})
+
+it("a run fails if the BMC never resets a hung machine", () => {
+  const ignored = vi.spyOn(Bmc.prototype, "requestReset").mockImplementation(() => {})
+  onTestFinished(() => ignored.mockRestore())
+  const file = "traces/regressions/hang-outlasts-its-fault.json"
+  const { broken } = run(runInputOf(readSavedInput(file).input, file), judging().options)
+  expect(broken?.id).toBe("cluster.core-available")
 })
