@@ -1,4 +1,4 @@
-import { expect, it } from "vitest"
+import { expect, it, onTestFinished, vi } from "vitest"
 import { ComponentCampaign } from "#properties/harness/component/campaign.ts"
 import { compare, compareAll } from "#properties/harness/component/comparison.ts"
 import { Inputs } from "#properties/harness/component/inputs.ts"
@@ -10,7 +10,7 @@ const held = { violations: [], undecided: [], cases: {}, replacedCases: {}, char
 const broken = { id: "broken", kind: "safety", at_ms: 10 }
 const violated = { ...held, violations: [broken] }
 
-const campaignOf = (play: Play, cast: object = {}): ComponentCampaign => {
+const campaignOf = (play: Play, cast: object = {}, changes: object = {}): ComponentCampaign => {
   const plan = {
     flags: { runs: 3 },
     cast: { replaced: "scheduler", clock: "virtual", ...cast },
@@ -19,9 +19,11 @@ const campaignOf = (play: Play, cast: object = {}): ComponentCampaign => {
     jobs: 1,
     selected: new Set(["broken"]),
     optional: new Map(),
-    began_ms: performance.now()
+    began_ms: performance.now(),
+    ...changes
   }
-  const context = { signal: new AbortController().signal, say: () => {}, progress: { update: () => {} } }
+  const out = { pathsFor: () => ({}) }
+  const context = { signal: new AbortController().signal, say: () => {}, progress: { update: () => {} }, out }
   const inputs = new Inputs({ seed: 1, shard: plan.shard, areas: ["nodes"], code: undefined })
   return new ComponentCampaign(plan, inputs, { play, context, tally: new Tally(), failedFast: new AbortController() })
 }
@@ -39,6 +41,22 @@ it("a stall in a later run gives up that run only", async () => {
 
 it("a stall in the first run ends the campaign, so that it can start again in real time", async () => {
   await expect(stallingIn(0).run()).rejects.toThrow(Stalled)
+})
+
+it("a slow start does not shorten a short run in real time, which is stopped only long after the limit", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "performance"] })
+  onTestFinished(() => vi.useRealTimers())
+  const runs = []
+  const play = ({ source }, signal) => {
+    const isStoppedAfter = (more_ms) => {
+      vi.advanceTimersByTime(more_ms)
+      return signal.aborted
+    }
+    runs.push({ limit_ms: source.limit_ms, isStopped: [20_000, 20_000].map(isStoppedAfter) })
+    return Promise.resolve(held)
+  }
+  await campaignOf(play, { clock: "real" }, { flags: { minutes: 0.2 }, began_ms: performance.now() - 10_000 }).run()
+  expect(runs).toEqual([{ limit_ms: 11_000, isStopped: [false, true] }])
 })
 
 it("a violation that the older version has too does not hide a new one of the same property", async () => {
