@@ -39,7 +39,7 @@ export interface SyncSoFar<Owner> {
   readonly created: Bounds<number>
   /** The uids of the pods that it has deleted, or found to be gone. */
   readonly deleted: Bounds<ReadonlySet<string>>
-  /** The uids of the pods that it may have patched, or found to be gone. */
+  /** The uids of the pods that it may have patched, or found to be gone. An adoption does not count. */
   readonly patched: ReadonlySet<string>
   /** Whether a creation or a deletion has failed. */
   readonly hasFailed: Bounds<boolean>
@@ -106,7 +106,8 @@ export const ownerView: Words<OwnerView<unknown>>["view"] = {
   sync: `What this sync has done so far. created is the number of its creations. deleted and patched have the uids of
     those pods, or of pods that it found to be gone. hasFailed is true after a failed creation or deletion. written is
     the owner as it has last written it. hasConfirmedOwner is true after it has read the owner from the API server.
-    created, deleted and hasFailed each have the bounds surely and possibly, which differ only for an observer.`
+    created, deleted and hasFailed each have the bounds surely and possibly, which differ only for an observer.
+    An adoption does not add its pod to patched.`
 }
 
 export const ownerWrites: Words<unknown, OwnerWrite<unknown>>["writes"] = {

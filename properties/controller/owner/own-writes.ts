@@ -91,13 +91,20 @@ export class OwnWrites {
   }
 }
 
+interface SyncSubject {
+  readonly of: Resource
+  readonly owner: ApiObject
+  readonly podNamed: (key: string) => Pod | undefined
+  /** The `seq` of each patch that adopted a pod. The rules take any other patch for the removal of a finalizer. */
+  readonly adoptions: ReadonlySet<number>
+}
+
 /** What the responses to a simulated sync's requests had told it when it sent this one. */
 export const soFarIn = (
   history: History,
   { sync, seq }: Request & { readonly sync: Sync<Request> },
-  subject: { readonly of: Resource; readonly owner: ApiObject; readonly podNamed: (key: string) => Pod | undefined }
+  { adoptions, of, owner, podNamed }: SyncSubject
 ): SyncSoFar<ApiObject> => {
-  const { of, owner, podNamed } = subject
   // A refusal by a terminating namespace is no failure, and its response differs from others only in a cause.
   const mayBeTerminating = isNamespaceTerminating(history, owner.metadata.namespace)
   const created = { surely: 0, possibly: 0 }
@@ -107,6 +114,7 @@ export const soFarIn = (
   let written: ApiObject | undefined
   for (const request of sync.requests) {
     if (request.seq >= seq) break
+    if (adoptions.has(request.seq)) continue
     const { event, response } = request
     const code = response !== undefined && response.seq < seq ? response.code : undefined
     const isDone = code !== undefined && code < 300

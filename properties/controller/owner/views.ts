@@ -49,6 +49,7 @@ export class ExactSync {
   #cached: Cached<Workload>
   #byKey: Map<string, Pod> | undefined
   readonly #unobserved: Array<UnobservedWrite>
+  readonly #adoptions = new Set<number>()
   readonly #isBehind: boolean
   readonly #mayAwait: boolean
   /** True once it has adopted or released a pod. It reads its clock and its other caches only afterwards. */
@@ -78,7 +79,12 @@ export class ExactSync {
 
   viewFor(request: Request): Timeless {
     const { history, workloads } = this.#sources
-    const subject = { of: workloads.of, owner: this.#cached.owner, podNamed: this.#podNamed }
+    const subject = {
+      of: workloads.of,
+      owner: this.#cached.owner,
+      podNamed: this.#podNamed,
+      adoptions: this.#adoptions
+    }
     this.hasClaimed ||= this.#cached.unselected.length + this.#cached.orphans.length > 0
     return {
       cached: this.#cached,
@@ -93,6 +99,7 @@ export class ExactSync {
   add(own: OwnWrite): void {
     this.#unobserved.push(...[asUnobserved(own, false, 0)].flat())
     if (own.write.type !== "pod.adopted") return
+    this.#adoptions.add(own.request!.seq)
     this.#cached = withAdopted(this.#cached, [own.write.pod])
     this.#byKey?.set(keyOf(own.write.pod), own.write.pod)
   }
