@@ -19,13 +19,17 @@ export const withAnnotations = <O extends PersistentVolume | PersistentVolumeCla
 ): O => ({ ...object, metadata: { ...object.metadata,
   annotations: { ...object.metadata.annotations, ...Object.fromEntries(names.map((name) => [name, "yes"])) } } })
 
+/** Whether the volume's claimRef has the claim's namespace, name and UID. */
+export const refersTo = (volume: PersistentVolume, claim: PersistentVolumeClaim): boolean =>
+  isClaimedBy(volume, claim) && volume.spec.claimRef?.uid === claim.metadata.uid
+
 /** Returns the volume with its claimRef set to the claim. */
-export const withClaimRef = (volume: PersistentVolume, { metadata }: PersistentVolumeClaim): PersistentVolume => {
-  const { name, namespace, resourceVersion, uid } = metadata
-  if (volume.spec.claimRef?.uid === uid) return volume
+export const withClaimRef = (volume: PersistentVolume, claim: PersistentVolumeClaim): PersistentVolume => {
+  const { name, namespace, resourceVersion, uid } = claim.metadata
+  if (refersTo(volume, claim)) return volume
   const boundVolume = { ...volume, spec: { ...volume.spec,
     claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", name, namespace, uid, resourceVersion } } }
-  return volume.spec.claimRef === undefined ? withAnnotations(boundVolume, [boundByController]) : boundVolume
+  return isClaimedBy(volume, claim) ? boundVolume : withAnnotations(boundVolume, [boundByController])
 }
 
 const storageOf = (amounts: Readonly<Record<string, string>>): number => quantity(amounts["storage"] ?? "0")

@@ -8,7 +8,7 @@ import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
 import type { Services } from "#impl/controller.ts"
 import type { Sync } from "#impl/controller/sync.ts"
-import { withAnnotations, withClaimRef } from "#impl/controller/volume-matching.ts"
+import { refersTo, withAnnotations, withClaimRef } from "#impl/controller/volume-matching.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { annotationOf, bindCompleted, boundByController } from "#model/objects/volume-constants.ts"
@@ -17,7 +17,7 @@ import { canonical } from "#model/objects/quantity.ts"
 export const bind = (
   sync: Sync<"persistentvolumeclaims">, claim: PersistentVolumeClaim, volume: PersistentVolume, { client }: Services
 ): Effect.Effect<undefined, ApiError> => Effect.gen(function*() {
-  const hasClaimRef = volume.spec.claimRef?.uid === claim.metadata.uid
+  const hasClaimRef = refersTo(volume, claim)
   const hasVolumeName = claim.spec.volumeName === volume.metadata.name
     && annotationOf(claim, bindCompleted) !== undefined
   const isFullyBound = hasClaimRef && hasVolumeName && volume.status.phase === "Bound" && claim.status.phase === "Bound"
