@@ -6,7 +6,8 @@ import { properties } from "#properties/scheduler.ts"
 
 const spec = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] }
 const claimOf = (uid: string, annotations: object = {}) =>
-  ({ ...podOf("data", uid, {}, {}, { annotations }), kind: "PersistentVolumeClaim", spec: { storageClassName: "c" } })
+  ({ ...podOf("data", uid, {}, {}, { annotations }), kind: "PersistentVolumeClaim",
+    spec: { storageClassName: "c", accessModes: [], resources: { requests: {} } } })
 const claims = "persistentvolumeclaims"
 const binds = (at_ms: number, uid: string): Given =>
   [at_ms, "scheduler/0", { type: "podBinding.began", node: "n" }, uid]
@@ -29,8 +30,12 @@ describe("a scheduler may stop waiting for a pod's claim", () => {
   const placed_ms = 60_000
   type Happening = (commits: Commits, at_ms: number) => ReadonlyArray<Given>
   const volume = (spec: object) =>
-    ({ ...nodeOf("v"), kind: "PersistentVolume", spec: { storageClassName: "c", ...spec } })
+    ({ ...nodeOf("v"), kind: "PersistentVolume", spec: { storageClassName: "c", capacity: {}, ...spec } })
+  const volumeChanged = (spec) => (commits, at_ms) =>
+    [0, at_ms].map((time_ms) => commits.put(time_ms, "persistentvolumes", volume(spec)))
   const happenings: Readonly<Record<string, Happening>> = {
+    "an available volume was changed": volumeChanged({}),
+    "the claim was changed": (commits, at_ms) => [commits.put(at_ms, claims, claimOf("old", { edited: "yes" }))],
     "its node was recreated": (commits, at_ms) => [commits.drop(at_ms, "nodes", nodeOf("n")),
       commits.put(at_ms, "nodes", { ...nodeOf("n"), metadata: { name: "n", uid: "next" } })],
     "another pod had it, and it was recreated": (commits, at_ms) => [commits.put(at_ms, "pods", podOf("q", "q", spec)),
@@ -40,15 +45,20 @@ describe("a scheduler may stop waiting for a pod's claim", () => {
       [at_ms, "users", { type: "operation.invoked", operation: { type: "volumes.reuse" } }],
       ...[{ claimRef: {} }, {}, { claimRef: {} }].map((spec) => commits.put(at_ms, "persistentvolumes", volume(spec)))]
   }
-  const givesUp = (happening: Happening, at_ms: number): string | undefined => {
+  const givesUp = (happening: Happening, at_ms: number, waited_ms = 0): string | undefined => {
     const commits = new Commits()
     return broken(property, [commits.put(0, "nodes", nodeOf("n")), commits.put(0, claims, claimOf("old")),
       commits.put(0, "pods", podOf("p", "u", spec)), ...happening(commits, at_ms), binds(placed_ms, "u"),
-      [placed_ms, "scheduler/0", { type: "podBinding.failed", node: "n", reason: "NotBound" }, "u"]])
+      [placed_ms + waited_ms, "scheduler/0", { type: "podBinding.failed", node: "n", reason: "NotBound" }, "u"]])
   }
   it.each(Object.entries(happenings))("if %s just now, and not a minute ago", (_, happening) => {
     expect(givesUp(happening, placed_ms - 100)).toBeUndefined()
     expect(givesUp(happening, 1)).toContain("stopped waiting")
+  })
+  it("not because a volume was changed that it cannot have chosen, or has reserved since", () => {
+    expect(givesUp(volumeChanged({ storageClassName: "other" }), placed_ms - 100)).toContain("stopped waiting")
+    expect(givesUp(volumeChanged({ claimRef: { name: "other" } }), placed_ms - 100)).toContain("stopped waiting")
+    expect(givesUp(volumeChanged({}), placed_ms - 100, 5)).toContain("stopped waiting")
   })
   it("not because users bind other pods", () => expect(givesUp((_, at_ms) =>
     [[at_ms, "users", { type: "operation.invoked", operation: { type: "pods.bind" } }]], 1))

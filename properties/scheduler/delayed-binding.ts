@@ -11,6 +11,7 @@ import { keyOf } from "#model/kinds.ts"
 import { bindTimeout_ms } from "#model/limits/storage.ts"
 import { matchesTerm } from "#model/objects/node-selector.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
+import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { annotationOf, claimsOf, provisionedBy, selectedNode } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { isSelectedBy, nodeOf } from "#model/scheduler/fit.ts"
@@ -77,6 +78,23 @@ const wasGone = (versions: Iterable<Version<unknown>>, since_ms: number): boolea
   [...backTo(versions, ({ at_ms }) => at_ms < since_ms)].some(({ object }) => object === undefined)
 
 /**
+ * Reserve fails if the claim or its chosen volume has changed since Filter read it.
+ * Source: AssumePodVolumes in binder.go; Assume in passive_assume_cache.go, v1.36.
+ */
+const mayFailReserve = (now: History["now"], key: string, at_ms: number): boolean => {
+  const justReplaced = <T>(versions: Iterable<Version<T>>): ReadonlyArray<T> => {
+    const [, ...earlier] = backTo(versions, (version) => version.at_ms < at_ms - reported_ms)
+    return earlier.flatMap(({ object }) => object ?? [])
+  }
+  const claim = now.persistentvolumeclaims.named(key)
+  const isCandidate = (volume: PersistentVolume): boolean =>
+    claim !== undefined && meetsRequest(volume, claim)
+    && (volume.spec.claimRef === undefined || volume.spec.claimRef.name === claim.metadata.name)
+  const volumes = now.persistentvolumes.all().flatMap((one) => justReplaced(now.persistentvolumes.history(keyOf(one))))
+  return justReplaced(now.persistentvolumeclaims.history(key)).length > 0 || volumes.some(isCandidate)
+}
+
+/**
  * The scheduler stops waiting for a pod's volumes only if they can no longer be bound, or after ten minutes. Checked
  * before any fault, for claims that only one placed pod uses, and while no volume is released for reuse.
  * Source: checkBindings in binder.go, v1.36.
@@ -131,6 +149,7 @@ export const waitsForVolumes = ({ faultFree, now }: History): (line: Line) => Mo
     // A finished pod leaves the scheduler's informer, as a deleted one does.
     const isJustified = waited_ms >= bindTimeout_ms || now.pods.get(entity) === undefined || nodeOf(pod!) !== ""
       || isOver(pod!) || claims.some((key) => isInvalidated(key, entity, event.node))
+      || (waited_ms === 0 && claims.some((key) => mayFailReserve(now, key, at_ms)))
     return isJustified ? satisfied : !faultFree.isSinceStart ? afterFault
       : `${actor} stopped waiting for the claims of ${pod!.metadata.name} after ${Math.round(waited_ms)} ms; ` +
         `the timeout is ${bindTimeout_ms} ms`
