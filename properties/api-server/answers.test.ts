@@ -56,7 +56,7 @@ describe("the simulated API server responds like a real one", () => {
       expect(verdicts.filter((one) => one.resource === resource).length, resource)
         .toBeGreaterThan([...onlyInLogs, ...unasked].includes(resource) ? -1 : 75)
     }
-  }, 300_000)
+  })
   it("to the writes of twelve scenarios", async () => {
     const verdicts: Array<Verdict> = []
     for (const file of fullAuditLogs) verdicts.push(...await play(audited(file)))
@@ -66,7 +66,7 @@ describe("the simulated API server responds like a real one", () => {
     for (const resource of onlyInLogs) {
       expect(verdicts.filter((one) => one.resource === resource).length, resource).toBeGreaterThan(10)
     }
-  }, 300_000)
+  })
 })
 
 it("detects a response that differs", async () => {
@@ -84,4 +84,4 @@ it("detects a response that differs", async () => {
   expect((await verdict({ answer: { ...recorded.answer, spec: {} } }))[0]).toContain("spec.finalizers")
   expect((await verdict({ answer: { ...recorded.answer, metadata: { ...recorded.answer.metadata,
     creationTimestamp: "2026-01-01T00:00:09Z" } } }))[0]).toContain("metadata.creationTimestamp")
-}, 60_000)
+})

@@ -102,4 +102,4 @@ it("reaches the same state however often and late controllers receive events", (
   expect(outcome(repeatedly(defaultParts.informers))).toEqual(once)
   expect(outcome(late)).toEqual(once)
   expect(outcome(repeatedly(late))).toEqual(once)
-}, 60_000)
+})

@@ -18,7 +18,7 @@ it("encodes each object that a real API server returned without loss", () => {
   const withoutInnerTypes = (object) => JSON.parse(JSON.stringify(object, (key, value) =>
     key === "volumeClaimTemplates" ? value.map(({ apiVersion: _, kind: __, ...rest }) => rest) : value))
   for (const object of objects) expect(again(object)).toEqual(withoutInnerTypes(object))
-}, 60_000)
+})
 
 it("encodes the unions of a custom schema", () => {
   const openAPIV3Schema = { additionalProperties: false, default: { a: null }, enum: [1, "b"], maximum: 1.5,

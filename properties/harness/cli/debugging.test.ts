@@ -17,7 +17,7 @@ let stuck
 
 beforeAll(async () => {
   stuck = await findingOf(packageFile("examples/scenario/cron-job.scenario.yaml"))
-}, 120_000)
+})
 
 describe("the chain", () => {
   it("leads from a CronJob to the loss of a node", () => {

@@ -28,7 +28,7 @@ it("a missed deadline is explained by the event that started it", () => {
   expect(output).toMatch(/podBinding\.failed .*✗/)
   expect(output).toMatch(/[0-9a-f]{12} \(pods\/default\/solo-0\) of scheduler\/0/)
   expect(output).toContain(seen[0])
-}, 60_000)
+})
 
 it("show --why prints at most 20 events, counts the rest, and prints them with --all", async () => {
   const show = async (...flags: Array<string>) =>

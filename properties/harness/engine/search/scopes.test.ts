@@ -47,7 +47,7 @@ describe("every property of a scope holds", () => {
     const report = search(scope)
     expect(report.verdicts.filter(({ verdict }) => verdict !== "holds")).toEqual([])
     expect([report.states, report.transitions, report.cut]).toEqual(counts[name])
-  }, 120_000)
+  })
 })
 
 describe("the ids of a scope's properties", () => {
@@ -77,7 +77,7 @@ describe("the tabulated search agrees with XState's on the scopes", () => {
   ])("$says", (scope) => {
     const { states, transitions, cut } = search(scope)
     expect({ states, transitions, cut }).toEqual(xstateSearch(scope))
-  }, 60_000)
+  })
 })
 
 describe("a scope detects", () => {

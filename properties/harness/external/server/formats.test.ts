@@ -60,7 +60,7 @@ describe("a list with a limit", async () => {
     const status = await get(`${mine}&continue=${token}`)
     expect(status).toMatchObject({ code: 410, reason: "Expired" })
     expect(namesIn(await get(`${mine}&continue=${status.metadata.continue}`))).toBe("de")
-  }, 60_000)
+  })
 })
 
 describe("a client that accepts only protobuf", () => {

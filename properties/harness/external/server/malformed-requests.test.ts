@@ -61,4 +61,4 @@ it("answers every malformed request with a Status, and the cluster goes on", asy
   expect(wrong.slice(0, 3)).toEqual([])
   expect([...codes]).toEqual(expect.arrayContaining([200, 201, 400, 404, 405, 415, 422]))
   expect(result.all.map(({ id, message }) => `${id}: ${message}`)).toEqual([])
-}, 120_000)
+})

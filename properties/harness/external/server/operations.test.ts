@@ -32,4 +32,4 @@ it("serves each operation of Kubernetes' API, or says that it is not simulated",
   expect(all.length).toBe(811)
   expect(wrong).toEqual([])
   expect(result.all.map(({ id, message }) => `${id}: ${message}`)).toEqual([])
-}, 120_000)
+})

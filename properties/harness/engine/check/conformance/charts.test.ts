@@ -94,5 +94,5 @@ describe("a compiled chart agrees with XState on simulated runs", () => {
     // Not every run has Jobs and Deployments.
     for (const name of ofObjects) if (!isRare.has(name)) expect(twins.compared.get(name)).toBeGreaterThan(20)
     expect(twins.compared.size).toBeGreaterThan(15)
-  }, 60_000)
+  })
 })

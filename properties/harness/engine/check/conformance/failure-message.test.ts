@@ -44,7 +44,7 @@ describe("reasons", () => {
     }
     expect(wrong).toEqual([])
     expect(count.held).toBeGreaterThan(500)
-  }, 60_000)
+  })
   it.each(["etcd.raft", "etcd.disk"])("are never given while the guard holds, on generated events: %s", (chart) => {
     const table = compile(charts[chart]!)
     const types = [...new Set(table.structure.triples.map((triple) => triple.descriptor))]
