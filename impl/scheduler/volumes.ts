@@ -158,6 +158,7 @@ export class Volumes {
     return claimsToProvision.every((claim) =>
       this.#capacities.suffice(this.#classes.get(claim.spec.storageClassName!)!.provisioner, claim, node))
   }
+  /** Deviates: The scheduler chooses the volumes again here. Kubernetes keeps the choice of its filter. */
   reserve(pod: Pod, node: NodeInfo): void {
     const offer = this.offers(pod)(node)
     if (offer === undefined) return

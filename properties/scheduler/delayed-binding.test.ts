@@ -35,6 +35,7 @@ describe("a scheduler may stop waiting for a pod's claim", () => {
     [0, at_ms].map((time_ms) => commits.put(time_ms, "persistentvolumes", volume(spec)))
   const happenings: Readonly<Record<string, Happening>> = {
     "an available volume was changed": volumeChanged({}),
+    "its pre-bound volume was changed": volumeChanged({ claimRef: { name: "data", namespace: "default" } }),
     "the claim was changed": (commits, at_ms) => [commits.put(at_ms, claims, claimOf("old", { edited: "yes" }))],
     "its node was recreated": (commits, at_ms) => [commits.drop(at_ms, "nodes", nodeOf("n")),
       commits.put(at_ms, "nodes", { ...nodeOf("n"), metadata: { name: "n", uid: "next" } })],
@@ -58,6 +59,8 @@ describe("a scheduler may stop waiting for a pod's claim", () => {
   it("not because a volume was changed that it cannot have chosen, or has reserved since", () => {
     expect(givesUp(volumeChanged({ storageClassName: "other" }), placed_ms - 100)).toContain("stopped waiting")
     expect(givesUp(volumeChanged({ claimRef: { name: "other" } }), placed_ms - 100)).toContain("stopped waiting")
+    const namesake = { name: "data", namespace: "other" }
+    expect(givesUp(volumeChanged({ claimRef: namesake }), placed_ms - 100)).toContain("stopped waiting")
     expect(givesUp(volumeChanged({}), placed_ms - 100, 5)).toContain("stopped waiting")
   })
   it("not because users bind other pods", () => expect(givesUp((_, at_ms) =>

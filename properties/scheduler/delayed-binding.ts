@@ -5,6 +5,7 @@
  * Source: kubernetes.io/docs/concepts/storage/storage-classes (volume binding mode); plugins/volumebinding/binder.go
  * FindPodVolumes, bindAPIUpdate, v1.36.
  */
+import { isReservedFor } from "#model/controllers/persistent-volume/matching.ts"
 import { holderOf } from "#model/controllers/persistent-volume.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
@@ -89,7 +90,7 @@ const mayFailReserve = (now: History["now"], key: string, at_ms: number): boolea
   const claim = now.persistentvolumeclaims.named(key)
   const isCandidate = (volume: PersistentVolume): boolean =>
     claim !== undefined && meetsRequest(volume, claim)
-    && (volume.spec.claimRef === undefined || volume.spec.claimRef.name === claim.metadata.name)
+    && (volume.spec.claimRef === undefined || isReservedFor(volume, claim))
   const volumes = now.persistentvolumes.all().flatMap((one) => justReplaced(now.persistentvolumes.history(keyOf(one))))
   return justReplaced(now.persistentvolumeclaims.history(key)).length > 0 || volumes.some(isCandidate)
 }
