@@ -10,15 +10,17 @@ const integration = tests("*.integration.test.ts")
 const ofCommands = [
   "cli/{*,library/*}",
   "{component,controller,serve,store,model-check}/*",
-  "manifests/{application,application/*,values/*}",
-  "judge/{evidence,history/judge}",
+  "manifests/{application,application/*,scenario,values/*}",
+  "judge/{evidence,check/inputs,history/judge}",
+  "spec/{spec,site}",
   "external/server/*",
-  "dev/compatibility",
+  "dev/{claims,compatibility}",
   "engine/{campaign,mode,pages,report,secrets}/**/*"
 ]
-/** These are too long for `npm test`, and have sockets or time limits, so they cannot be among the simulations. */
+/** These are too long for `npm test`. They have processes, sockets or time limits, unlike the simulations. */
 const longInRealTime = [
   "impl/client/events.test.ts",
+  "properties/library.test.ts",
   "properties/api-server/{answers,mutations}.test.ts",
   "properties/harness/engine/{run,search/scopes}.test.ts"
 ]
@@ -26,9 +28,18 @@ const commands = [...ofCommands.map((pattern) => `properties/harness/${pattern}.
 
 /** These only compute. They must set no time limit, because CI may leave them without a core for minutes. */
 const simulations = [
-  "properties/{mutated-recordings,framework/required-events,kubelet/waits.integration}.test.ts",
-  "properties/harness/judge/{check,check/zero-values}.test.ts",
-  "properties/harness/engine/{run/event-triggers,search/composition,generators/*.integration}.test.ts",
+  "properties/{mutated-recordings,recorded-only,kubelet/waits.integration}.test.ts",
+  "properties/cluster/linearizability/*.test.ts",
+  "properties/framework/{required-events,specification/watch}.test.ts",
+  "properties/harness/judge/{check,history/linearizability,read/parsers}.test.ts",
+  "properties/harness/judge/check/{audit,unfinished,zero-values}.test.ts",
+  "properties/harness/manifests/search/reductions.test.ts",
+  "properties/harness/engine/check/conformance/{charts,recorded}.test.ts",
+  "properties/harness/engine/generators/{corpus,*.integration}.test.ts",
+  "properties/harness/engine/run/{event-triggers,simulator-version}.test.ts",
+  "properties/harness/engine/{search,search/composition}.test.ts",
+  "properties/harness/dev/fidelity/rerun-recording.test.ts",
+  "properties/harness/dev/strength/bug-search.test.ts",
   "properties/harness/dev/strength/{code-mutation,generic-delays,lazy-components,simulated-suite}.integration.test.ts",
   "properties/harness/dev/strength/{trace-mutation,trace-mutation/recorded}.integration.test.ts"
 ]

@@ -38,7 +38,7 @@ console.log(JSON.stringify({ changed, context: await context }))
 
 it("changes no global, no V8 flag, no listener, and nothing in the user's Effect", () => {
   const output = execFileSync(process.execPath,
-    ["--conditions=plimsoll-source", "--input-type=module", "--eval", script],
+    ["--conditions=plimsoll-source", "--no-warnings", "--input-type=module", "--eval", script],
     { cwd: packageFile("."), encoding: "utf8" })
   expect(JSON.parse(output)).toEqual({ changed: [], context: "kept" })
 })

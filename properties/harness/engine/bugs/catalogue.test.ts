@@ -5,7 +5,7 @@ import { plantedInputs } from "#properties/harness/cli/commands/regressions.ts"
 import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { run, type Broken, type Options } from "#properties/harness/engine/run.ts"
 import { bugs } from "#properties/harness/engine/bugs/catalogue.ts"
-import { isNamed, namedIn, searchTogether } from "#properties/harness/dev/strength/bug-search.ts"
+import { isNamed, namedIn } from "#properties/harness/dev/strength/bug-search.ts"
 import { ofThisProject } from "#properties/testing/sample.ts"
 
 /** Some bugs depend on a race, so their input is tried with this many seeds. */
@@ -34,13 +34,4 @@ describe("a planted bug", () => {
     expect(found === undefined ? "nothing broke" : isNamed(bug, found) ? "named" : found.property).toBe("named")
     expect(brokenWith(seed)?.message).toBeUndefined()
   })
-})
-
-it("several bugs are searched for in one cluster, and each is found by itself", () => {
-  const wanted = ["SCH-14", "SCH-16"] // They are found in every second run or so.
-  const found = new Map<string, boolean>()
-  const { left } = searchTogether(bugs.filter(({ id }) => wanted.includes(id)), 5, judging().options, 40,
-    ({ id }, one) => found.set(id, one.found?.isNamed === true))
-  expect(left).toEqual([])
-  expect([...found].toSorted()).toEqual(wanted.map((id) => [id, true]))
 })
