@@ -160,7 +160,8 @@ export const censusTerms = {
     spec.completions less its successes, and at least 0. Another wants spec.parallelism, and after a success as many as
     it has.`,
   "awaits replacement": `With backoffLimitPerIndex, of the tracked failed pods of an index that has neither completed
-    nor failed and has no active pod, the last: the one with the most failures of its index and the latest end.`,
+    nor failed and has no active pod, the last: the one with the most failures of its index and the latest end. In the
+    order of context.cached.pods, a pod takes the place of an earlier one unless it has fewer failures or ended first.`,
   "pending index": `One of the lowest indexes that have neither completed nor failed, and that no active pod has and no
     terminating one that the Job waits for. There are at most as many as it wants pods, less those pods.`,
   missing: `In an Indexed Job, one pod for each pending index. Otherwise the pods that it wants, less the active ones
