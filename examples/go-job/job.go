@@ -102,10 +102,13 @@ func (v *View) awaitsReplacement(i int) *core.Pod {
 	if len(failed) == 0 || v.completedIndexes().Has(i) || v.failedIndexes().Has(i) || indexesOf(v.active()).Has(i) {
 		return nil
 	}
-	return slices.MaxFunc(failed, func(a, b *core.Pod) int {
-		x, y := v.backOffAfter(a), v.backOffAfter(b)
-		return cmp.Or(x.Failures-y.Failures, cmp.Compare(x.Last, y.Last))
-	})
+	last := failed[0]
+	for _, p := range failed {
+		if v.backOffAfter(p).Failures >= v.backOffAfter(last).Failures && end(p) >= end(last) {
+			last = p
+		}
+	}
+	return last
 }
 
 // backOff returns the back-off of the Job, or with backoffLimitPerIndex that of this index.

@@ -113,8 +113,10 @@ func (v *View) ranksFirst(p *core.Pod) bool {
 }
 
 func (v *View) untracksRecordedPod(w Write) conditions {
-	p, s := v.thePod(w), &cmp.Or(v.Sync.Written, v.Job).Status
-	return conditions{"isDone": p != nil && v.isDone(p, s), "isRecorded": p == nil || v.isRecorded(p, s)}
+	latest := *v
+	latest.Job = cmp.Or(v.Sync.Written, v.Job)
+	p, s := v.thePod(w), &latest.Job.Status
+	return conditions{"isDone": p != nil && v.isDone(p, s), "isRecorded": p == nil || latest.isRecorded(p, s)}
 }
 
 func (v *View) isRecorded(p *core.Pod, s *batch.JobStatus) bool {

@@ -136,7 +136,7 @@ func (v *View) reportsPods(w Write) conditions {
 		"reportsIndexes": !v.isIndexed() || v.parseIndexes(s.FailedIndexes).Equal(failedIndexes) &&
 			v.completedIndexes().IsSuperset(completed) && int(s.Succeeded) == len(completed) &&
 			completed.Union(failedIndexes).IsSuperset(v.completedIndexes()),
-		"hasTrueOutcome": every(newConditions, func(c batch.JobCondition) bool {
+		"hasTrueOutcome": hasOutcome(old) || every(newConditions, func(c batch.JobCondition) bool {
 			return finalOf[c.Type] == "" ||
 				outcome != nil && c.Type == outcome.Type && c.Reason == outcome.Reason && s.Active == 0
 		}),
