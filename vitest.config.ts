@@ -48,7 +48,10 @@ const sampled = ["properties/epoch.test.ts", "properties/harness/engine/{bugs/ca
 
 /** The V8 settings of the command; and "plimsoll" resolves to the source instead of dist/. */
 const nodeFlags = [
-  "--max-semi-space-size=64", "--no-allocation-site-pretenuring", "--single-threaded-gc", "--conditions=plimsoll-source"
+  "--max-semi-space-size=64", "--no-allocation-site-pretenuring", "--single-threaded-gc",
+  "--conditions=plimsoll-source",
+  // A worker lives long, and returns to the same code. These trade memory for CPU time.
+  "--no-flush-bytecode", "--heap-growing-percent=300"
 ]
 /** These save CPU time but lengthen the pauses, which the other projects' tests in real time would notice. */
 const unitFlags = [...nodeFlags, "--min-semi-space-size=64", "--no-incremental-marking"]

@@ -189,7 +189,7 @@ describe("the README's command for a git URL", () => {
     const env = withManager(`npm${npm}`, nodes[node])
     const repository = sourceCopy()
     if (npm !== 10) withLibrary(repository)
-    succeeds(repository, env, "git init -q && git add --all --force && " +
+    succeeds(repository, env, "git init -q && git config core.compression 0 && git add --all --force && " +
       "git -c user.name=test -c user.email=test@example.com commit -qm test")
     const fromGit = newDirectory()
     expect(succeeds(fromGit, env, "npm --version")).toMatch(new RegExp(`^${npm}\\.`))
