@@ -92,7 +92,7 @@ process.env["PLIMSOLL_MUTATE_DONE"] = [...results.statuses.keys()].join(",")
 const { tally } = await import("#properties/harness/dev/strength/code-mutation/tally.ts")
 const printScore = (how: string): void => {
   results.save()
-  console.log(`${tally.score(given.component)}${given.sample === 1 ? "" : `, every ${given.sample}th line`}${how}`)
+  console.log(`${tally.score(given.component)}${given.sample === 1 ? "" : `, 1 line in ${given.sample}`}${how}`)
   console.log(`survivors: reports/survivors-${reportName(given.component)}.txt`)
 }
 tally.keepIn(results)

@@ -35,7 +35,7 @@ export class Results {
   goOn(): string | undefined {
     if (!existsSync(this.#file)) return `there is no ${this.#file} to resume from`
     const { sample, sources, statuses } = JSON.parse(readFileSync(this.#file, "utf8")) as SavedResults
-    if (sample !== this.#sample) return `${this.#file} has another sample: every ${sample}th line`
+    if (sample !== this.#sample) return `${this.#file} has another sample: 1 line in ${sample}`
     const changed = Object.keys(this.#sources).find((name) => this.#sources[name] !== sources[name])
     if (changed !== undefined) return `${changed} has changed, so all its mutants must be tested again`
     for (const [id, status] of Object.entries(statuses)) if (!missed.includes(status)) this.statuses.set(id, status)
