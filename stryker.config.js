@@ -1,5 +1,6 @@
 /**
  * Stryker mutates impl/. Its tests are runs of the cluster, which the properties and the statecharts check.
+ * A mutant gets a sample of the runs that reach it. PLIMSOLL_INPUTS_PER_MUTANT sets its size, or is "all".
  * @type {import("@stryker-mutator/api/core").PartialStrykerOptions}
  */
 export default {

@@ -87,6 +87,8 @@ const given = parseArguments(process.argv.slice(2))
 const results = new Results(`reports/mutation-${reportName(given.component)}.json`, given.files, given.sample)
 const cannotResume = given.again ? results.goOn() : undefined
 if (cannotResume !== undefined) exitWithUsage(cannotResume)
+// This command measures the properties, so no input that could kill a mutant is left out.
+process.env["PLIMSOLL_INPUTS_PER_MUTANT"] ??= "all"
 process.env["PLIMSOLL_MUTATE"] = given.component
 process.env["PLIMSOLL_MUTATE_DONE"] = [...results.statuses.keys()].join(",")
 const { tally } = await import("#properties/harness/dev/strength/code-mutation/tally.ts")

@@ -14,6 +14,7 @@ import { commonTokens, declareClassPlugin, PluginKind, tokens } from "@stryker-m
 import { determineHitLimitReached, DryRunStatus, MutantRunStatus, TestStatus, toMutantRunResult, type DryRunOptions,
   type DryRunResult, type MutantRunOptions, type MutantRunResult, type TestResult, type TestRunner
 } from "@stryker-mutator/api/test-runner"
+import { boundedHits, boundOf } from "#properties/harness/dev/strength/code-mutation/bounded-inputs.ts"
 import type { Judged, Case } from "#properties/harness/dev/strength/code-mutation/cases.ts"
 
 /** A run with this many times the events of the unmutated run counts as an endless loop. */
@@ -27,6 +28,8 @@ const context = ((globalThis as Record<string, unknown>)[INSTRUMENTER_CONSTANTS.
 /** The ids of the mutants that the last run killed. */
 const done = new Set((process.env["PLIMSOLL_MUTATE_DONE"] ?? "").split(","))
 
+const inputsPerMutant_max = boundOf(process.env["PLIMSOLL_INPUTS_PER_MUTANT"])
+
 interface Suite {
   readonly casesOf: (files: ReadonlyArray<string>) => ReadonlyArray<Case>
   readonly judged: (one: Case, mostLines: number) => Judged
@@ -39,7 +42,6 @@ class ClusterRunner implements TestRunner {
   #cases: ReadonlyArray<Case> = []
   readonly #lines = new Map<string, number>()
   readonly #kills = new Map<string, number>()
-  readonly #spent_ms = new Map<string, number>()
 
   constructor(files: FileDescriptions) {
     this.#mutatedFiles = Object.keys(files).filter((name) => files[name]!.mutate !== false)
@@ -63,8 +65,11 @@ class ClusterRunner implements TestRunner {
       return this.#test(one, Infinity).result
     })
     delete context.currentTestId
-    return { status: DryRunStatus.Complete, tests,
-      ...(options.coverageAnalysis === "off" ? {} : { mutantCoverage: context.mutantCoverage! }) }
+    const coverage = context.mutantCoverage
+    if (options.coverageAnalysis === "off" || coverage === undefined) return { status: DryRunStatus.Complete, tests }
+    // Stryker gives a mutant the tests that cover it, in whichever process.
+    const perTest = boundedHits(coverage.perTest, (name) => this.#lines.get(name)!, inputsPerMutant_max)
+    return { status: DryRunStatus.Complete, tests, mutantCoverage: { ...coverage, perTest } }
   }
 
   async mutantRun(options: MutantRunOptions): Promise<MutantRunResult> {
@@ -91,9 +96,9 @@ class ClusterRunner implements TestRunner {
     return toMutantRunResult({ status: DryRunStatus.Complete, tests }, options.disableBail)
   }
 
-  /** Kills per time spent. The most productive cases run first. */
+  /** The cheapest cases run first, and a case moves up with each mutant that it kills. */
   #worth({ name }: Case): number {
-    return ((this.#kills.get(name) ?? 0) + 1) / (this.#spent_ms.get(name) ?? 1)
+    return ((this.#kills.get(name) ?? 0) + 1) / this.#lines.get(name)!
   }
 
   #test(one: Case, mostLines: number): { readonly result: TestResult; readonly ranAway: boolean } {
@@ -101,7 +106,6 @@ class ClusterRunner implements TestRunner {
     const began = performance.now()
     const { broke, lines, ranAway } = this.#suite!.judged(one, mostLines)
     const timeSpentMs = performance.now() - began
-    this.#spent_ms.set(name, (this.#spent_ms.get(name) ?? 0) + timeSpentMs)
     if (mostLines === Infinity) this.#lines.set(name, lines)
     const test = { id: name, name, timeSpentMs }
     return { ranAway, result: broke === undefined ? { ...test, status: TestStatus.Success }
