@@ -41,6 +41,7 @@ const buildCli = async () => {
 const buildLibrary = () => build({
   ...common, external: importsOf(dependencies), preserveEntrySignatures: "strict", treeshake: false,
   input: ["properties/library.ts", "properties/harness/cli/library/controller.ts",
+    "properties/harness/cli/library/effect.ts",
     ...globSync("model/**/*.ts", { ignore: ["**/*.test.ts", "**/*.d.ts"] }).sort()],
   output: { dir: "dist/lib", preserveModules: true, preserveModulesRoot: "." }
 })

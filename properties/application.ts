@@ -2,7 +2,7 @@
  * The properties of a user's application, which `check -f` and `run` check. By default only what never comes right is
  * a violation: each of these is checked after the last fault has ended, and must hold before the script's deadline.
  */
-import { type Accepted, requirementNames, type Script } from "#model/events/steps.ts"
+import { type Accepted, requirementNames, type Script, type Step } from "#model/events/steps.ts"
 import { acceptedSubjects, followsFrom, isAccepted, type PropertyProblem } from "#properties/application/accepted.ts"
 import { idleAutoscalers } from "#properties/application/autoscalers.ts"
 import { unfinishedJobs, unstartedJobs } from "#properties/application/jobs.ts"
@@ -81,11 +81,19 @@ const stepSucceeds = (accepted: ReadonlyArray<Accepted>): Property =>
     }
   }, ["step."])
 
-export type CheckedScript = Partial<Pick<Script, "accepted" | "requires" | "steps" | "uncheckedServices">>
+export type CheckedScript =
+  Partial<Pick<Script, "accepted" | "deadlines_ms" | "requires" | "steps" | "uncheckedServices">>
+
+/** A program that drives the run may add any step later. */
+const mayHave = ({ deadlines_ms, steps = [] }: CheckedScript, isWanted: (step: Step) => boolean): boolean =>
+  deadlines_ms !== undefined || steps.some(isWanted)
+
+const prunes = (step: Step): boolean => step.type === "apply" && step.prune === true
+const namesPlace = (step: Step): boolean => "node" in step || "nodes" in step || "zone" in step
 
 /** The default properties, and those that the script requires. */
 export const applicationProperties = (
-  { accepted = [], requires = [], steps = [], uncheckedServices = [] }: CheckedScript
+  { accepted = [], requires = [], uncheckedServices = [], ...script }: CheckedScript
 ): ReadonlyArray<Property> => [
   ...checks.map(([id, says, find, count]) => eventually(id, says, [], (history) => {
     const state = history.part(ApplicationState)
@@ -100,6 +108,7 @@ export const applicationProperties = (
     } }
   }, [])),
   stepSucceeds(accepted),
-  ...steps.some((step) => step.type === "apply" && step.prune === true) ? upgradeProperties(accepted) : [],
-  ...requires.map((name) => requirements[name](accepted, steps))
+  ...mayHave(script, prunes) ? upgradeProperties(accepted) : [],
+  // A script that only waits may be about what a controller does meanwhile.
+  ...requires.map((name) => requirements[name](accepted, mayHave(script, namesPlace)))
 ]

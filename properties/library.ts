@@ -8,13 +8,19 @@ import type { ScenarioOptions, ScenarioResult } from "#properties/harness/cli/li
 import type { ClusterOptions, TestCluster } from "#properties/harness/cli/library/test-cluster.ts"
 import type { ScenarioObject } from "#properties/harness/manifests/scenario/schema.ts"
 import type { SessionVerdict } from "#properties/harness/external/server/verdict.ts"
+import * as option from "#properties/harness/cli/library/options.ts"
 import { shareLibrary } from "#properties/harness/engine/mode/shared-library.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { releasedName } from "#properties/framework/released-names.ts"
 
-export { holds, runInput } from "#properties/harness/engine/campaign/arbitrary.ts"
+export { fault, inputOf, runInput, topology, workload } from "#properties/harness/cli/library/arbitraries.ts"
+export { holds } from "#properties/harness/cli/library/holds.ts"
+export { Inconclusive, Violated } from "#properties/harness/cli/library/verdict-errors.ts"
+export type { Finding, Reason } from "#properties/harness/cli/library/verdict-errors.ts"
+export type { Fault } from "#model/events/faults.ts"
+export type { Operation } from "#model/events/operations.ts"
 export type { Failure } from "#properties/harness/engine/shrink.ts"
-export type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
+export type { RunInput, Topology } from "#properties/harness/engine/generators/run-input.ts"
 export type { Verdict } from "#properties/harness/judge/check/verdict.ts"
 export { afterFault, clockSkew, recentFault } from "#properties/framework/exemptions.ts"
 export type { ReadHistory as History } from "#properties/framework/history.ts"
@@ -39,8 +45,8 @@ export const promises: ReadonlyArray<Property> = all.flatMap((property) => [prop
 export type { CheckOptions, CheckResult }
 
 /**
- * Runs a campaign as `plimsoll check` does. Rejects with the report of the first violation, or if one of the given
- * properties never applied.
+ * Runs a campaign as `plimsoll check` does. Rejects with Violated at the first violation, and with Inconclusive if one
+ * of the given properties never applied.
  */
 export const check = async (options: CheckOptions = {}): Promise<CheckResult> =>
   (await import("#properties/harness/cli/library/campaign-test.ts")).testCampaign(options)
@@ -48,10 +54,22 @@ export const check = async (options: CheckOptions = {}): Promise<CheckResult> =>
 export type JudgeOptions = Omit<Given, "onProgress" | "completeTrace">
 export type JudgeResult = Conclusion & Judged
 
+const judgeOptions: option.OptionTypes<JudgeOptions> = {
+  properties: option.propertyList,
+  only: option.texts,
+  skip: option.texts,
+  allow: option.text,
+  flags: option.texts,
+  ahead_ms: option.amount,
+  rest_ms: option.amount
+}
+
 /** Checks recordings, audit logs or a trace as `plimsoll judge` does. Rejects if a file or an option is invalid. */
 export const judge = async (
   files: string | ReadonlyArray<string>, options: JudgeOptions = {}
 ): Promise<JudgeResult> => {
+  option.validateValue("judge()", "the first argument", files, option.either(option.text, option.texts))
+  option.validateOptions("judge()", options, judgeOptions)
   const [{ judgeFiles }, { conclusionOf }] = await Promise.all([
     import("#properties/harness/judge/check.ts"), import("#properties/harness/judge/evidence.ts")])
   const judged = await judgeFiles([files].flat(), { ...options, completeTrace })
@@ -61,7 +79,7 @@ export const judge = async (
 export type { ScenarioObject, ScenarioOptions, ScenarioResult }
 
 /**
- * Plays a scenario as `plimsoll run` does. Rejects with the report of a violation, or if the scenario is invalid. Paths
+ * Plays a scenario as `plimsoll run` does. Rejects with Violated or Inconclusive, or if the scenario is invalid. Paths
  * in an object are relative to the current directory.
  */
 export const scenario = async (

@@ -102,6 +102,8 @@ export class Kernel {
   readonly #later = new Heap<Timer>()
   /** True if the heaps may hold timers of dead owners. */
   #hasDeadTimers = false
+  /** The number of steps at which `run` returns. */
+  #stop = 0
   readonly #choices: ReadonlyArray<number>
   readonly #bound: number
   #order = 0
@@ -198,10 +200,10 @@ export class Kernel {
    * remains. Throws Livelock.
    */
   run(until_us: number, steps = Infinity): boolean {
-    const stop = this.steps + steps
+    this.#stop = this.steps + steps
     for (;;) {
-      this.#drain(stop)
-      if (this.steps >= stop) return false
+      this.#drain()
+      if (this.steps >= this.#stop) return false
       this.#sweep()
       let next = this.#first()
       if (next === undefined || next.time_us > until_us) break
@@ -215,6 +217,11 @@ export class Kernel {
     }
     if (until_us > this.now_us) this.#goTo(until_us)
     return true
+  }
+
+  /** Makes `run` return after the current task. The order of the tasks stays the same. */
+  interrupt(): void {
+    this.#stop = 0
   }
 
   /** No timer is due before this time. */
@@ -256,8 +263,8 @@ export class Kernel {
     this.cause = noCause
   }
 
-  #drain(stop: number): void {
-    while (this.#count > 0 && this.steps < stop) {
+  #drain(): void {
+    while (this.#count > 0 && this.steps < this.#stop) {
       if (this.#count > 1 && this.#contested++ === this.#nextChoiceAt) this.#choose()
       const i = this.#head
       const task = this.#tasks[i]!

@@ -127,7 +127,12 @@ export type Turn = typeof Turn.Type
 const steer = Schema.Struct({ type: Schema.tag("steer"), targets: Schema.Array(Target), turns: Schema.Array(Turn),
   ignoresLoad: optional(Schema.Boolean) })
 
-export const Step = Schema.Union([...operatorSteps, ...faultSteps, ...waitingSteps, steer])
+/** One request of a program that drives the run, as in impl/ports/api.ts. The step succeeds with any response. */
+const request = Schema.Struct({ type: Schema.tag("request"),
+  request: json<{ readonly verb: string; readonly resource: string; readonly namespace?: string | undefined
+    readonly name?: string | undefined }>() })
+
+export const Step = Schema.Union([...operatorSteps, ...faultSteps, ...waitingSteps, steer, request])
 export type Step = typeof Step.Type
 export type StepOf<Type extends Step["type"]> = Extract<Step, { readonly type: Type }>
 
@@ -148,6 +153,11 @@ export const Script = Schema.Struct({
   steps: Schema.Array(Step),
   /** How long the application may take to settle. */
   deadline_ms: Schema.Number,
+  /**
+   * Present if a program chose each step during the run. By the number of the step, it has the `deadline_ms` of the
+   * script up to that step.
+   */
+  deadlines_ms: optional(Schema.Array(Schema.Number)),
   requires: optional(Schema.Array(Schema.Literals(requirementNames))),
   expectations: optional(Schema.Array(PlacedExpectation)),
   /** Services, as "<namespace>/<name>", whose pods only an operator would create. They are not checked. */

@@ -34,7 +34,8 @@ export interface Harm {
   readonly nodes?: ReadonlyArray<string>
 }
 
-const isDisruptive = ({ type }: Step): boolean => !["load", "settle", "advance"].includes(type)
+const isDisruptive = (step: Step): boolean => step.type === "request"
+  ? !["get", "list"].includes(step.request.verb) : !["load", "settle", "advance"].includes(step.type)
 const subjectOf = ({ sent }: Request): string => sent.route ?? `Service ${sent.service}`
 const none: ReadonlyArray<Harm> = []
 

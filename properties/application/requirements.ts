@@ -1,6 +1,6 @@
 /** The properties that `--expect` and a scenario can require: they forbid harm that would pass by itself. */
 import type { Line } from "#model/events.ts"
-import type { Accepted, RequirementName, Step } from "#model/events/steps.ts"
+import type { Accepted, RequirementName } from "#model/events/steps.ts"
 import { isAccepted } from "#properties/application/accepted.ts"
 import { Availability, type Harm } from "#properties/application/availability.ts"
 import { blockedCronJobs } from "#properties/application/jobs.ts"
@@ -14,7 +14,8 @@ import { nameOf } from "#properties/framework/property/declaration.ts"
 
 const events = ["run.started", "phase.", "object.", "fault.", "machine.", "step.", "connection.", "packet.", "needs."]
 
-type Accepting = (accepted: ReadonlyArray<Accepted>, steps: ReadonlyArray<Step>) => Property
+/** With `mayMiss`, a run counts only if one of its steps had a pod to act on. */
+type Accepting = (accepted: ReadonlyArray<Accepted>, mayMiss: boolean) => Property
 
 interface Requirement {
   readonly id: string
@@ -25,9 +26,7 @@ interface Requirement {
   readonly whyUnexercised: (measured: Availability) => string | undefined
 }
 
-const requirement = ({ id, make, says, whyUnexercised }: Requirement): Accepting => (accepted, steps) => {
-  // A script that only waits may be about what a controller does meanwhile.
-  const mayMiss = steps.some((step) => "node" in step || "nodes" in step || "zone" in step)
+const requirement = ({ id, make, says, whyUnexercised }: Requirement): Accepting => (accepted, mayMiss) => {
   const runs = new WeakMap<History, Availability>()
   const property = always(id, says, [], (history) => {
     const measured = new Availability()

@@ -53,6 +53,7 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   manifests: async () => (await import("#properties/harness/dev/bench/manifests.ts")).manifestsBench(manifests, base),
   controller: async () => (await import("#properties/harness/dev/bench/controller.ts")).controllerBench(base!),
   polling: async () => (await import("#properties/harness/dev/bench/controller.ts")).pollingBench(),
+  layer: async () => (await import("#properties/harness/dev/bench/layer.ts")).layerBench(),
   etcd: async () => (await import("#properties/harness/dev/bench/etcd.ts")).etcdBench(),
   kubelet: async () =>
     (await import("#properties/harness/dev/bench/adapter.ts")).adapterBench("kubelet", 14, { least: 90 }),

@@ -40,7 +40,8 @@ const projectWith = (source) => {
   const project = newDirectory()
   succeeds(project, nodes[20], `npm init --yes && npm install --no-audit --no-fund ${source}`)
   cpSync(join(project, "node_modules/plimsoll/examples/scope/scope.ts"), join(project, "scope.ts"))
-  cpSync(packageFile("examples/vitest/cluster.test.ts"), join(project, "cluster.test.ts"))
+  cpSync(join(project, "node_modules/plimsoll/examples/vitest"), join(project, "vitest"), { recursive: true })
+  writeFileSync(join(project, "vitest/package.json"), JSON.stringify({ type: "module" }))
   cpSync(packageFile("examples/controller"), join(project, "controller"), { recursive: true })
   return project
 }
@@ -87,7 +88,7 @@ describe("the tarball", () => {
     const files = globSync("node_modules/**", { cwd: project, dot: true })
     expect(files.reduce((sum, file) => sum + statSync(join(project, file)).blocks * 512, 0)).toBeLessThan(130e6)
     const code = files.filter((file) => /^node_modules\/plimsoll\/.*(\.test\.|(?<!\.d)\.ts$)|\/bin\/node$/.test(file))
-    expect(code.filter((file) => !/\/examples\/(properties|scope\/[\w-]+)\.ts$/.test(file))).toEqual([])
+    expect(code.filter((file) => !/\/examples\/(properties|(scope|vitest)\/[\w.-]+)\.ts$/.test(file))).toEqual([])
   })
   it("has the inputs of the guides' first commands", () => {
     const inputs = ["manifests/quota-without-surge/broken.yaml", "spread-deadlock/cluster.yaml", "scenario/app.yaml",
@@ -153,24 +154,32 @@ describe("the tarball", () => {
     await new Promise((resolve) => child.on("close", resolve))
     expect(results().map((text) => text.includes("\"isAborted\":true"))).toEqual([true, true])
   })
-  it("runs the vitest example, and has types that resolve", () => {
+  it("runs the vitest examples, and has types that resolve", () => {
     succeeds(project, nodes[22], `npm install --no-audit --no-fund vitest@${devDependencies.vitest} ` +
-      `typescript@${devDependencies.typescript} fast-check@${dependencies["fast-check"]}`)
-    expect(succeeds(project, nodes[22], "npx vitest run cluster.test.ts")).toMatch(/1 passed/)
+      `typescript@${devDependencies.typescript} fast-check@${dependencies["fast-check"]} effect@${dependencies.effect}`)
+    const examples = ["cluster", "commands", "effect", "own-inputs"].map((name) => `vitest/${name}.test.ts`).join(" ")
+    expect(succeeds(project, nodes[22], `npx vitest run --no-isolate --maxWorkers 1 ${examples}`))
+      .toMatch(/Tests +5 passed \(5\)/)
     expect(succeeds(project, nodes[22], "npx vitest run website.test.ts -t 'same seed'")).toMatch(/1 passed/)
     writeFileSync(join(project, "types.mts"), `
       import * as fc from "fast-check"
       import { holds, properties, runInput, type RunInput } from "plimsoll"
+      import { Effect } from "effect"
+      import { Cluster } from "plimsoll/effect"
       import { charts } from "plimsoll/model/cluster.ts"
       import type { Pod } from "plimsoll/model/objects/pod.ts"
       fc.property(runInput({ operations: 5 }), holds(properties))
       export const names: ReadonlyArray<string> = Object.keys(charts)
       // @ts-expect-error An unresolved import would make this \`any\`.
       export const seed = (input: RunInput): string => input.seed
+      // @ts-expect-error A request returns the type of its resource.
+      Cluster.use((cluster) => Effect.map(cluster.get("pods", "web"), (pod) => pod.spec.replicas))
+      // @ts-expect-error A step has the fields of its name.
+      Cluster.use((cluster) => cluster.step({ scale: { target: "deployment/web", replica: 1 } }))
       // @ts-expect-error The same for the generated types of the API.
       export const nodeName = (pod: Pod): number | undefined => pod.spec.nodeName`)
     succeeds(project, nodes[22], "npx tsc --checkers 1 --strict --module nodenext --noEmit types.mts scope.ts " +
-      "controller/website.ts")
+      `controller/website.ts ${examples}`)
   })
 })
 

@@ -23,6 +23,7 @@ import { Checker } from "#properties/harness/engine/run/checker.ts"
 import type { ExternalClients } from "#properties/harness/engine/run/external-clients.ts"
 import type { Options, RunResult } from "#properties/harness/engine/run/options.ts"
 import { Phases } from "#properties/harness/engine/run/phases.ts"
+import type { Driver } from "#properties/harness/engine/run/script/driver.ts"
 import { Steering } from "#properties/harness/engine/run/script/steering.ts"
 import { Workload } from "#properties/harness/engine/run/workload.ts"
 
@@ -66,6 +67,8 @@ const checksOf = ({ external, topology }: RunInput, options: Options): Options =
 
 export class Run {
   readonly #cluster: Cluster
+  /** The run's own copy, which its parts share. Only `extend` changes it. */
+  readonly #input: RunInput
   readonly #options: Options
   readonly #checker: Checker
   readonly #workload: Workload
@@ -80,6 +83,7 @@ export class Run {
 
   constructor(given: RunInput, options: Options) {
     const input = decodeRunInput(given)
+    this.#input = input
     this.#options = options
     this.#stop_ms = input.topology.replaced === undefined ? Infinity : (input.stop_ms ?? Infinity)
     this.#checker = new Checker(
@@ -198,6 +202,19 @@ export class Run {
     this.#now_ms = Math.max(this.#now_ms, at_ms)
     do this.#simulate()
     while (!this.#isSliceDone)
+  }
+
+  /** Present if a program chooses the steps of the script during the run. */
+  get driver(): Driver | undefined {
+    return this.#workload.player?.driver
+  }
+
+  /** While the driver is paused: goes on with this input, which has one more step and longer time limits. */
+  extend(given: RunInput): void {
+    const { healed_ms, safety_ms, script } = decodeRunInput(given)
+    Object.assign(this.#input, { healed_ms, safety_ms, script })
+    this.#phases.ends_ms = safety_ms
+    this.driver!.script = script!
   }
 
   /** Checks the events so far, and returns the first violation of each property. */

@@ -70,7 +70,7 @@ export interface Additions {
 }
 
 /** Neighbouring paths are read together, as `check -f` reads its files. */
-const manifestsAt = (
+export const manifestsAt = (
   at: Located, directory: string, onNote: (note: string) => void, chart: ReadOptions
 ): ReadonlyArray<Manifest> => {
   const items = itemsOf(at)
@@ -86,7 +86,7 @@ const manifestsAt = (
 }
 
 /** The manifest of an `apply` step, with its namespace. */
-const placedLater = (manifest: Manifest, all: ReadonlyArray<Manifest>, namespace: string): Manifest => {
+export const placedLater = (manifest: Manifest, all: ReadonlyArray<Manifest>, namespace: string): Manifest => {
   const { apiVersion, kind } = manifest.object
   const located = locate(apiVersion, kind, all.map(({ object }) => object).filter(isDefinition))
   if (located === undefined) {

@@ -1,5 +1,6 @@
 /** The library's `check()`: runs a campaign inside a user's test, and throws unless it holds. */
 import { fileURLToPath } from "node:url"
+import type * as fc from "fast-check"
 import type { UserProperty } from "#properties/framework/property.ts"
 import { campaignFlags } from "#properties/harness/engine/campaign/mode/flags.ts"
 import { campaignReport } from "#properties/harness/engine/campaign/mode/report.ts"
@@ -11,12 +12,18 @@ import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { loadChoice, validated } from "#properties/harness/engine/mode/user-properties.ts"
 import { OutputDirectory } from "#properties/harness/engine/report/output-directory.ts"
 import { Progress } from "#properties/harness/engine/report/progress.ts"
+import { nth } from "#properties/harness/engine/generators.ts"
+import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
+import { validatedInput } from "#properties/harness/cli/library/arbitraries.ts"
+import * as option from "#properties/harness/cli/library/options.ts"
 import { heldIds } from "#properties/harness/cli/library/test-result.ts"
 import { withTemporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
 
 export interface CheckOptions {
   /** Checked beside the built-in ones: an array, or the path or URL of a module that exports them. */
   readonly properties?: ReadonlyArray<UserProperty> | string | URL
+  /** Generates the input of each run (default: Plimsoll's generators, which coverage guides). */
+  readonly inputs?: fc.Arbitrary<RunInput>
   /** The number of generated runs (default: 10). */
   readonly runs?: number
   /** Default: 1. */
@@ -26,7 +33,7 @@ export interface CheckOptions {
   /** Ids of properties and statecharts, as for --only and --skip. */
   readonly only?: ReadonlyArray<string>
   readonly skip?: ReadonlyArray<string>
-  /** Also run the corpus (default: true). */
+  /** Also run the corpus (default: true, unless `inputs` is given). */
   readonly examples?: boolean
   /** The time for shrinking a failure (default: 60). */
   readonly shrinkSeconds?: number
@@ -40,17 +47,34 @@ export interface CheckResult {
   readonly checked: ReadonlyArray<string>
 }
 
-const checkOptions = ({ about, runs = 1, seed = 1, shrinkSeconds = 0 }: CheckOptions): void => {
-  if (!Number.isInteger(runs) || runs < 1) throw new RangeError(`runs must be a whole number from 1, found ${runs}`)
-  if (!Number.isInteger(seed)) throw new RangeError(`seed must be a whole number, found ${seed}`)
-  if (!(shrinkSeconds >= 0)) throw new RangeError(`shrinkSeconds must be at least 0, found ${shrinkSeconds}`)
-  const areas: ReadonlyArray<string> = campaignFlags.about.choices ?? []
-  if (about !== undefined && !areas.includes(about))
-    throw new RangeError(`about must be one of ${areas.join(", ")}, found ${about}`)
+const optionTypes: option.OptionTypes<CheckOptions> = {
+  // One property without an array is accepted too.
+  properties: {
+    ...option.either(option.propertyList, option.record, option.path),
+    expected: "an array, a path or a URL"
+  },
+  inputs: option.arbitrary,
+  runs: option.integerFrom(1),
+  seed: option.integer,
+  about: option.oneOf(campaignFlags.about.choices ?? []),
+  only: option.texts,
+  skip: option.texts,
+  examples: option.boolean,
+  shrinkSeconds: option.amount,
+  out: option.text
+}
+
+function* sampled(inputs: fc.Arbitrary<RunInput>, seed: number): Generator<RunInput> {
+  for (let index = 0; ; index++) yield validatedInput("check(): a value of inputs", nth(inputs, seed, index))
 }
 
 /** Ends at the first violation. Tests run side by side, so each campaign has its own directory for its results. */
-const runCampaign = async (given: Omit<Plan, "out">, choice: Choice, signal: AbortSignal): Promise<Campaign> => {
+const runCampaign = async (
+  given: Omit<Plan, "out">,
+  choice: Choice,
+  signal: AbortSignal,
+  inputs: Iterable<RunInput> | undefined
+): Promise<Campaign> => {
   const worker = { first: 0, every: 1, shards: 1 }
   let lastRun = Infinity
   const report: Controls["report"] = (message) => {
@@ -58,16 +82,20 @@ const runCampaign = async (given: Omit<Plan, "out">, choice: Choice, signal: Abo
   }
   return withTemporaryDirectory("check", async (directory) => {
     const plan = { ...given, out: directory() }
-    await work(plan, worker, { signal, report, lastRun: () => lastRun }, { choice })
+    await work(plan, worker, { signal, report, lastRun: () => lastRun }, { choice, inputs })
     return readShares(plan, [worker], { failedWorkers: 0, isStopped: false, unwritten: new Map() })
   })
 }
 
 export const testCampaign = async (options: CheckOptions): Promise<CheckResult> => {
-  checkOptions(options)
+  option.validateOptions("check()", options, optionTypes)
+  if (options.inputs !== undefined && options.about !== undefined) {
+    throw new TypeError("check(): about steers Plimsoll's own generators, so it excludes inputs")
+  }
   const {
     about,
-    examples = true,
+    inputs,
+    examples = inputs === undefined,
     only = [],
     out = "plimsoll-out",
     runs = 10,
@@ -102,7 +130,7 @@ export const testCampaign = async (options: CheckOptions): Promise<CheckResult> 
     bug: undefined,
     minutes: undefined
   }
-  const campaign = await runCampaign(plan, choice, context.signal)
+  const campaign = await runCampaign(plan, choice, context.signal, inputs && sampled(inputs, seed))
   const report = await campaignReport(campaign, { shrinkSeconds, choice }, context).finally(() => context.out.close())
   return { runs: report.statistics.runs, checked: heldIds(report) }
 }

@@ -4,12 +4,13 @@ import type * as fc from "fast-check"
 import type { Hosted } from "#impl/controller/custom.ts"
 import { type Controller, defineController } from "#impl/controller/custom/definition.ts"
 import type { Line } from "#model/events.ts"
-import { holdsWith } from "#properties/harness/engine/campaign/arbitrary.ts"
+import { holdsWith } from "#properties/harness/cli/library/holds.ts"
 import { textOf } from "#properties/harness/engine/check/violation.ts"
 import { record } from "#properties/harness/engine/mode/checks.ts"
 import { fileNameOf, writeText } from "#properties/harness/engine/report/outcome.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { inputFor, type InputOptions } from "#properties/harness/cli/library/controller/input.ts"
+import * as option from "#properties/harness/cli/library/options.ts"
 import { noException, stepsValid } from "#properties/harness/cli/library/controller/properties.ts"
 import type { Broken, Options } from "#properties/harness/engine/run.ts"
 import { pinned } from "#properties/harness/engine/shrink/counterexample.ts"
@@ -19,6 +20,7 @@ export { defineController } from "#impl/controller/custom/definition.ts"
 export type { Controller, ReconcileContext, ReconcileResult } from "#impl/controller/custom/definition.ts"
 export { ApiError, controllerReference } from "#impl/controller/custom/requests.ts"
 export type { Cache, Client, Key, Requests } from "#impl/controller/custom/requests.ts"
+export { Inconclusive, Violated } from "#properties/harness/cli/library/verdict-errors.ts"
 export type { OpenObject } from "#model/kinds/catalogue.ts"
 export type { InputOptions, Step } from "#properties/harness/cli/library/controller/input.ts"
 
@@ -69,8 +71,11 @@ const explained = (input: RunInput, broken: Broken, options: Options, out: strin
  */
 export const controllerHolds = (
   controllers: Controller | ReadonlyArray<Controller>, given: ReadonlyArray<UserProperty>,
-  { out = "plimsoll-out", record: onEvent }: HoldsOptions = {}
+  holdsOptions: HoldsOptions = {}
 ): (input: RunInput) => void => {
+  option.validateValue("controllerHolds()", "the second argument", given, option.propertyList)
+  option.validateOptions("controllerHolds()", holdsOptions, { out: option.text, record: option.callback })
+  const { out = "plimsoll-out", record: onEvent } = holdsOptions
   const properties = [noException, stepsValid, ...given.map(identified)]
   const hosted = listOf(controllers).map((controller) => ({ controller }))
   const names = hosted.map(({ controller }) => controller.name)

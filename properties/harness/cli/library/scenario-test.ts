@@ -2,15 +2,17 @@
 import { dirname } from "node:path"
 import { fileURLToPath } from "node:url"
 import { loadScenario } from "#properties/harness/manifests/run-scenario/load.ts"
-import { playScenario } from "#properties/harness/manifests/run-scenario/play.ts"
+import { type Played, playScenario } from "#properties/harness/manifests/run-scenario/play.ts"
 import { type Located, parseDocuments } from "#properties/harness/engine/files/documents.ts"
-import { scenarioDocument } from "#properties/harness/manifests/scenario.ts"
+import { type Scenario, scenarioDocument } from "#properties/harness/manifests/scenario.ts"
 import type { ScenarioObject } from "#properties/harness/manifests/scenario/schema.ts"
 import type { UserProperty } from "#properties/framework/property.ts"
 import { scenarioReport } from "#properties/harness/manifests/run-scenario/report.ts"
 import { unexercisedIds } from "#properties/harness/engine/report/claims.ts"
 import { OutputDirectory } from "#properties/harness/engine/report/output-directory.ts"
 import { withStandIns } from "#properties/harness/manifests/application/secrets.ts"
+import * as option from "#properties/harness/cli/library/options.ts"
+import { validated } from "#properties/harness/engine/mode/user-properties.ts"
 import { heldIds } from "#properties/harness/cli/library/test-result.ts"
 
 export interface ScenarioOptions {
@@ -35,9 +37,37 @@ export interface ScenarioResult {
   readonly unchecked: ReadonlyArray<string>
 }
 
+const optionTypes: option.OptionTypes<ScenarioOptions> = {
+  seed: option.integer,
+  seeds: option.integerFrom(1),
+  properties: option.propertyList,
+  allProperties: option.boolean,
+  secretValues: option.boolean,
+  out: option.text
+}
+
+function withPathsForUrls(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  const original = this[key]
+  return original instanceof URL && original.protocol === "file:" ? fileURLToPath(original) : value
+}
+
+/** A copy of the value as a file would have it: without undefined fields, and with paths in place of URLs. */
+export const plainData = <Value>(value: Value): Value =>
+  JSON.parse(JSON.stringify(value, withPathsForUrls) ?? "null")
+
+/** Throws Violated or Inconclusive. */
+export const scenarioResult = (played: Played, scenario: Scenario): ScenarioResult => {
+  const report = scenarioReport(played, scenario)
+  return {
+    runs: played.outcomes.length,
+    checked: heldIds(report),
+    unchecked: unexercisedIds(report.claims, report.findings, played.requested)
+  }
+}
+
 /** An object has no lines, so a message gives the number of the step in their place, as "scenario:3". */
 const fromObject = (given: ScenarioObject): Located => {
-  const [document] = parseDocuments(JSON.stringify(given), "scenario")
+  const [document] = parseDocuments(JSON.stringify(given, withPathsForUrls), "scenario")
   return { file: "scenario", value: document?.value,
     lineAt: ([key, index]) => key === "steps" && typeof index === "number" ? index + 2 : 1 }
 }
@@ -45,9 +75,10 @@ const fromObject = (given: ScenarioObject): Located => {
 export const testScenario = async (
   given: string | URL | ScenarioObject, options: ScenarioOptions
 ): Promise<ScenarioResult> => {
-  const { allProperties = false, out = "plimsoll-out", properties: own, seed, seeds = 1 } = options
-  if (!Number.isInteger(seeds) || seeds < 1) throw new RangeError(`seeds must be a whole number from 1, found ${seeds}`)
-  if (!Number.isInteger(seed ?? 0)) throw new RangeError(`seed must be a whole number, found ${seed}`)
+  option.validateValue("scenario()", "the first argument", given, option.either(option.path, option.record))
+  option.validateOptions("scenario()", options, optionTypes)
+  const { allProperties = false, out = "plimsoll-out", seed, seeds = 1 } = options
+  const own = options.properties?.map((property, index) => validated(property, `properties[${index}]`))
   const source = given instanceof URL ? fileURLToPath(given) : given
   const written = typeof source === "string"
     ? await loadScenario(scenarioDocument(source), dirname(source), { allProperties })
@@ -58,11 +89,5 @@ export const testScenario = async (
   const directory = new OutputDirectory(out, "scenario()")
   const played = await playScenario(scenario, { seed, seeds, out: directory, properties: own })
   directory.close()
-  const report = scenarioReport(played, scenario)
-  const { claims, findings } = report
-  return {
-    runs: played.outcomes.length,
-    checked: heldIds(report),
-    unchecked: unexercisedIds(claims, findings, played.requested)
-  }
+  return scenarioResult(played, scenario)
 }

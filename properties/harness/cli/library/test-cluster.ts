@@ -10,14 +10,17 @@ import { request } from "node:https"
 import { join } from "node:path"
 import { json, text } from "node:stream/consumers"
 import { fileURLToPath } from "node:url"
-import { Effect, Exit, Scope } from "effect"
+import { Effect, Exit, Record, Scope } from "effect"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { childEnvironment } from "#properties/harness/engine/processes/environment.ts"
 import { temporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
 import { type Credentials, credentialsIn } from "#properties/harness/external/server/kubeconfig.ts"
-import type { Profile } from "#properties/harness/external/server/profile-names.ts"
+import { type Profile, profiles } from "#properties/harness/external/server/profile-names.ts"
 import { type SessionVerdict } from "#properties/harness/external/server/verdict.ts"
 import type { CommonReport } from "#properties/harness/engine/report/json.ts"
+import { Inconclusive, Violated } from "#properties/harness/cli/library/verdict-errors.ts"
+import { serveFlags } from "#properties/harness/serve/flags.ts"
+import * as option from "#properties/harness/cli/library/options.ts"
 
 /** As the flags of `plimsoll serve`. */
 export interface ClusterOptions {
@@ -49,7 +52,26 @@ const advance = async ({ certificate, token, url }: Credentials, seconds: number
   if (response.statusCode !== 200) throw new Error(message)
 }
 
-export const startCluster = async ({ manifests = [], ...options }: ClusterOptions): Promise<TestCluster> => {
+const ownOptions: option.OptionTypes<ClusterOptions> = {
+  profile: option.oneOf(profiles),
+  cluster: option.path,
+  manifests: option.either(option.path, option.arrayOf(option.path, "them")),
+  properties: option.path,
+  seed: option.integer,
+  out: option.path
+}
+/** The other flags of `serve` are passed on, and the command validates them. */
+const optionTypes = { ...Record.map(serveFlags, () => option.anything), ...ownOptions }
+
+const errorOf = (session: SessionVerdict, report: typeof CommonReport.Type, messages: string): Error => {
+  const message = `${report.sentence}\n\n${messages.trim()}\n\nThe trace is ${session.trace}`
+  if (session.verdict === "unknown") return new Inconclusive(message, report.undecided, { cause: session })
+  return new Violated(message, report.findings, { cause: session })
+}
+
+export const startCluster = async (given: ClusterOptions): Promise<TestCluster> => {
+  option.validateOptions("cluster()", given, optionTypes)
+  const { manifests = [], ...options } = given
   const scope = Scope.makeUnsafe()
   const directory = await Effect.runPromise(Scope.provide(temporaryDirectory("cluster"), scope))
   const kubeconfig = join(directory, "kubeconfig")
@@ -74,7 +96,7 @@ export const startCluster = async ({ manifests = [], ...options }: ClusterOption
     if (output === "") throw new Error(`the cluster ended without a verdict\n${messages}`.trim())
     const { report, ...session } = JSON.parse(output) as SessionVerdict & { report: typeof CommonReport.Type }
     if (session.verdict === "held") return session
-    throw new Error(`${report.sentence}\n\n${messages.trim()}\n\nThe trace is ${session.trace}`, { cause: session })
+    throw errorOf(session, report, messages)
   }
   let stopped: Promise<SessionVerdict> | undefined
   return { ...credentials, kubeconfig, stop: () => stopped ??= stop(), advance: (seconds) => stopped === undefined

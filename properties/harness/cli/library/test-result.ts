@@ -3,14 +3,17 @@ import { statusOf } from "#properties/harness/engine/report/claims.ts"
 import { conclude, reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import type { Report } from "#properties/harness/engine/report/report.ts"
 import { plainFindingText } from "#properties/harness/engine/report/text.ts"
+import { Inconclusive, Violated } from "#properties/harness/cli/library/verdict-errors.ts"
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
 
-/** Returns the ids of the claims that held. Throws the first finding, or the reasons of an inconclusive verdict. */
+/** Returns the ids of the claims that held. Throws Violated or Inconclusive. */
 export const heldIds = (given: Report): ReadonlyArray<string> => {
   const report = knownSecrets.maskAll(given)
   const { claims, findings } = report
-  if (findings.length > 0) throw new Error(plainFindingText(findings[0]!))
+  if (findings.length > 0) throw new Violated(plainFindingText(findings[0]!), findings)
   const conclusion = conclude(report)
-  if (conclusion.verdict !== "held") throw new Error(`Inconclusive: ${reasonsOf(conclusion).join("\n")}`)
+  if (conclusion.verdict !== "held") {
+    throw new Inconclusive(`Inconclusive: ${reasonsOf(conclusion).join("\n")}`, conclusion.reasons)
+  }
   return claims.filter((claim) => statusOf(claim, findings) === "held").map(({ id }) => id)
 }

@@ -135,7 +135,7 @@ it("getting started works in a project, and so does the library's example", asyn
   expect(await runPage("docs/getting-started.md")).toBe(project)
   rmSync(join(project, "plimsoll.yaml"))
   for (const block of blocksOf("docs/library.md")) await runBlock(block, project)
-  await succeed("npx vitest run own-property.test.ts", project)
+  await succeed("npx vitest run own-property.test.ts skip-inconclusive.test.ts", project)
   const example = readFileSync(packageFile("examples/properties.ts"), "utf8")
   await runBlock({ lang: "ts", text: `// my-properties.ts\n${example}` }, project)
   await succeed("npx plimsoll check --properties my-properties.ts --about deployments --runs 4 --seed 1", project)

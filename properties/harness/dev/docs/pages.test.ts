@@ -12,6 +12,7 @@ import { Line } from "#model/events.ts"
 import { kinds } from "#model/kinds.ts"
 import { focusAreaNames } from "#properties/harness/engine/generators/focus-areas.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
+import * as effect from "#properties/harness/cli/library/effect.ts"
 import * as library from "#properties/library.ts"
 import { Header } from "#traces/format.ts"
 
@@ -83,6 +84,7 @@ describe("the manual", () => {
     ["focus area", "simulator", focusAreaNames],
     ["scope", "model-checking", scopes.map(({ name }) => name)],
     ["export", "library", Object.keys(library)],
+    ["export", "effect", Object.keys(effect).map((name) => name === "Cluster" ? "Cluster.layer" : name)],
     ["field of a trace", "trace-format", [...Object.keys(Header.fields), ...Object.keys(Line.fields)]]
   ])("names every %s in docs/%s.md", (_, page, names) => {
     const named = tokens(read(`docs/${page}.md`), "codespan").map(({ text }) => text.replace(/\(.*/, ""))
@@ -99,6 +101,7 @@ describe("the manual", () => {
   it.each([
     ["examples/vitest/cluster.test.ts", "library"], ["examples/scope/scope.ts", "library"],
     ["examples/scenario/lost-node.scenario.yaml", "scenarios"], ["examples/scenario/scenario.test.ts", "library"],
+    ["examples/vitest/own-inputs.test.ts", "library"], ["examples/vitest/effect.test.ts", "effect"],
     ["examples/scope/lock.ts", "model-checking"], ["examples/own-trace.ndjson", "own-implementation"]
   ])("shows %s as it is", (file, page) => {
     expect(read(`docs/${page}.md`)).toContain(read(file))

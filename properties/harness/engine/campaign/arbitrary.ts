@@ -15,9 +15,7 @@ import { decodeRunInput, type RunInput } from "#properties/harness/engine/genera
 import { keyOf } from "#properties/harness/engine/check/violation.ts"
 import { failureOf, narrowed, pinned } from "#properties/harness/engine/shrink/counterexample.ts"
 import { Shrinker, type Outcome, type OwnForms } from "#properties/harness/engine/shrink.ts"
-import { run, type Broken, type Options } from "#properties/harness/engine/run.ts"
-import { identified, type UserProperty } from "#properties/framework/property.ts"
-import { currentParts } from "#properties/harness/engine/campaign/released-parts.ts"
+import { run, type Broken, type Options, type RunResult } from "#properties/harness/engine/run.ts"
 
 /** The violation that `holds` found for each input, and the violation that each candidate must reproduce. */
 const foundViolations = new WeakMap<RunInput, Broken>()
@@ -150,24 +148,12 @@ export class RunInputs extends fc.Arbitrary<RunInput> {
 export const runInput = (options: GeneratorOptions = {}): fc.Arbitrary<RunInput> =>
   new RunInputs(generatedInput(options).map(withAllComponents))
 
-/** `holds`, with a function that returns further lines for the report of a violation. */
-export const holdsWith = (
-  all: Options, explain?: (input: RunInput, broken: Broken) => string
-) => (input: RunInput): void => {
+/** Runs the input for `holds`. A candidate of the shrinker fails only with the violation that is being shrunk. */
+export const runCandidate = (input: RunInput, all: Options): Pick<RunResult, "broken" | "undecided"> => {
   const required = requiredViolations.get(input)
   const { broken, undecided } = run(input, required === undefined ? all : narrowed(all, required))
-  if (broken === undefined && undecided.length > 0 && required === undefined) throw new Error(undecided.join("\n"))
-  if (broken === undefined || (required !== undefined && keyOf(required) !== keyOf(broken))) return
-  foundViolations.set(input, broken)
-  const numbers = broken.invariants.length === 0 ? "" : ` (invariant ${broken.invariants.join(", ")})`
-  // The first line is that of release 0.1.0: callers match it with toThrow().
-  const current = broken.id === broken.says ? "" : `\nviolated ${broken.id}: ${broken.says}`
-  const more = explain === undefined ? "" : `\n${explain(input, broken)}`
-  throw new Error(`${broken.kind}: ${broken.property}${numbers}\n${broken.message}${current}${more}`)
+  const isOther = required !== undefined && (broken === undefined || keyOf(required) !== keyOf(broken))
+  if (isOther) return { broken: undefined, undecided: [] }
+  if (broken !== undefined) foundViolations.set(input, broken)
+  return { broken, undecided }
 }
-
-/** A predicate for fast-check: runs the cluster, and throws if a property is violated. */
-export const holds = (
-  properties: ReadonlyArray<UserProperty>, options: Omit<Options, "controllers" | "properties"> = {}
-) => (input: RunInput): void => holdsWith({ ...options, properties: properties.map(identified),
-  ...options.parts === undefined ? {} : { parts: currentParts(options.parts) } })(input)

@@ -11,6 +11,7 @@ import { problemsOf } from "#properties/application.ts"
 import { unfinishedDrains } from "#properties/application/problems.ts"
 import { ApplicationState } from "#properties/application/state.ts"
 import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
+import { Driver, send } from "#properties/harness/engine/run/script/driver.ts"
 import { Applier, subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 import {
   Changes, deletePod, patchWithWarnings, remove, restart, trigger, withResolvedName
@@ -51,7 +52,9 @@ export class ScriptPlayer {
   isRejected = false
   /** How long the last step waited in vain without a fault in force. The healed phase need not wait that long again. */
   waited_ms = 0
-  readonly #stage: Omit<Stage, "wrote">
+  /** Present if a program chooses each step during the run. */
+  readonly driver: Driver | undefined
+  #stage: Omit<Stage, "wrote">
   readonly #clients: Clients
   readonly #applier = new Applier()
   readonly #changes = new Changes()
@@ -73,12 +76,13 @@ export class ScriptPlayer {
   constructor(world: World, topology: Topology, script: Script, machine: string, steering?: Steering) {
     this.#steering = steering
     steering?.attachTo(world, (process, restart_ms) => this.#inject({ type: "process.crash", process, restart_ms }))
-    this.#stage = { world, topology, script, state: new ApplicationState() }
+    this.driver = script.deadlines_ms && new Driver(world, script)
+    this.#stage = { world, topology, script: this.driver?.scriptAt(0) ?? script, state: new ApplicationState() }
     this.#clients = new Clients(this.#stage, machine)
-    this.#conditions = new Conditions(script.steps)
+    this.#conditions = new Conditions(this.driver === undefined ? script.steps : undefined)
     world.addProcess({ name: `kube-proxy/${machine}`, machine, program: kubeProxy.program() })
     world.addProcess({ name: "user/script", machine, program: Effect.provide(this.#play(), layer("kubectl")) })
-    if (!JSON.stringify(script).includes("readinessGates")) return
+    if (this.driver === undefined && !JSON.stringify(script).includes("readinessGates")) return
     world.addProcess({ name: "user/readiness-gates", machine,
       program: Effect.provide(setReadinessGates(this.#stage.state), layer("kubectl")) })
   }
@@ -121,9 +125,12 @@ export class ScriptPlayer {
         }))
       }
       yield* this.#step({ type: "apply" }, 0)
-      for (const [index, step] of this.isRejected ? [] : script.steps.entries()) {
+      for (let number = 1; !this.isRejected; number++) {
+        if (this.driver !== undefined) yield* this.#awaitStep(this.driver, number)
+        const step = this.#stage.script.steps[number - 1]
+        if (step === undefined) break
         yield* awaitJobs(step, state)
-        yield* this.#step(this.#places.resolved(step, state, topology.workers), index + 1)
+        yield* this.#step(this.#places.resolved(step, state, topology.workers), number)
       }
       yield* until(() => world.now_ms >= this.#busyUntil_ms)
       // The session of a live script ends it.
@@ -131,6 +138,14 @@ export class ScriptPlayer {
       if (script.isLive === true) this.#clients.stop()
       this.isOver = true
       return yield* Effect.never
+    })
+  }
+
+  #awaitStep(driver: Driver, number: number): Effect.Effect<void, never, Process> {
+    return Effect.map(driver.pause(), () => {
+      this.#stage = { ...this.#stage, script: driver.scriptAt(number) }
+      const step = this.#stage.script.steps[number - 1]
+      if (step !== undefined) this.#conditions.add(step)
     })
   }
 
@@ -230,6 +245,7 @@ export class ScriptPlayer {
       case "upgrade": return this.#inTurn(step, Effect.forEach(step.nodes, (machine) =>
         upgrade(machine, stage, () => this.#inject({ type: "machine.reboot", machine })), { discard: true }))
       case "steer": return this.#steer(step, number)
+      case "request": return Effect.map(send(step), (response) => this.driver?.onResponse(response))
       case "heal": return Effect.sync(() => world.heal())
       case "advance": return Effect.sleep(step.by_ms)
       case "settle": return this.#permits === undefined ? this.#settle() : Effect.void

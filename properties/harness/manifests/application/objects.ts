@@ -86,7 +86,7 @@ export const unlessMalformed = <A>(read: () => A, fallback: A): A => {
 export const hasSecret = (objects: ReadonlyArray<ScriptObject>, steps: ReadonlyArray<Step> = []): boolean =>
   [...objects, ...steps.flatMap((step) => (step.type === "apply" ? (step.objects ?? []) : []))].some(
     (one) => resourceOf(one) === "secrets"
-  )
+  ) || steps.some((step) => step.type === "request" && step.request.resource === "secrets")
 
 export interface FieldValue {
   readonly value: unknown

@@ -82,6 +82,8 @@ export interface TrialOptions {
   readonly measuring?: ReadonlyArray<RequirementName> | undefined
   readonly record?: ((line: Line) => void) | undefined
   readonly signal?: AbortSignal | undefined
+  /** Receives the run before its first slice. */
+  readonly onStart?: (run: Run) => void
 }
 
 /** How the resilience table shows a CronJob that a lost node blocks. */
@@ -169,6 +171,7 @@ export function* slicedTrial(input: RunInput, options: TrialOptions = {}): Slice
       }
     }
   })
+  options.onStart?.(run)
   yield* run.slices(signal)
   const { all, counts: { faults, virtual_ms }, undecided } = run.result()
   const now = { state, at_ms: virtual_ms, uncheckedServices: script.uncheckedServices ?? [] }

@@ -1,6 +1,7 @@
 /** Plays a scenario under some seeds. `run` and the library's `scenario()` share it. */
 import { basename } from "node:path"
 import type { Line } from "#model/events.ts"
+import type { CheckedScript } from "#properties/application.ts"
 import type { Counterexample } from "#properties/harness/manifests/application/counterexample.ts"
 import { scriptChecks } from "#properties/harness/engine/mode/script-checks.ts"
 import { runInputFor, withSimpleControlPlane } from "#properties/harness/manifests/application/run-input.ts"
@@ -86,6 +87,65 @@ export const waiversOf = ({ checks, origins, waivers }: Scenario): ReadonlyArray
   return [...checks.accepted ?? [], ...waivers, ...annotated]
 }
 
+/** What the runs of a scenario check. */
+export interface ScenarioChecks extends Pick<Played, "only" | "properties" | "requested"> {
+  readonly choice: Choice
+  /** The properties that the user wrote. */
+  readonly own: ReadonlyArray<Property>
+}
+
+/** `script` has the steps, if they are known. Rejects with BadInput. */
+export const checksOf = async (
+  scenario: Scenario, script: CheckedScript, userProperties: PlayOptions["properties"]
+): Promise<ScenarioChecks> => {
+  const { checks, file } = scenario
+  const choice = await choiceOf(scenario, userProperties)
+  const { properties } = scriptChecks({ ...checks, ...script }, choice)
+  const maySelect = script.steps?.some((step) => "select" in step) ?? true
+  if (maySelect && !properties.some(({ id }) => id === "app.step-succeeds")) {
+    throw new BadInput({ message: `${file}: "only" or "skip" leaves out app.step-succeeds, which checks the steps` })
+  }
+  const given = idsOf(choice.properties)
+  const own = properties.filter(({ id }) => given.has(id) || id.startsWith("expect."))
+  return { choice, own, properties, requested: requestedIn(checks, choice), only: choice.only }
+}
+
+export const isMilestone = (line: Line): boolean => line.chart === "run.step" || line.event.type === "phase.began"
+
+/** Adds a step that never returned to the reasons. Throws BadInput if the outcome shows a mistake of the user's. */
+export const checkedOutcome = (
+  outcome: Outcome, milestones: ReadonlyArray<Line>, scenario: Scenario, { own }: ScenarioChecks
+): Outcome => {
+  refuseInvalid(outcome, scenario)
+  blameUser(outcome.violations.map(({ broken }) => broken), { properties: own })
+  return { ...outcome, undecided: [...unfinished(milestones, scenario), ...outcome.undecided] }
+}
+
+interface ViolatedRun {
+  readonly input: RunInput
+  readonly outcome: Outcome
+  readonly lines: ReadonlyArray<Line>
+  /** For the header of the trace. */
+  readonly why: string
+}
+
+/** Writes the trace and the page of the run's first violation. */
+export const savedViolation = (
+  scenario: Scenario, { input, lines, outcome, why }: ViolatedRun, out: OutputDirectory
+): Pick<Played, "found" | "paged" | "trace"> => {
+  const { checks, file, steps } = scenario
+  const { seed } = input
+  const violation = outcome.violations[0]!
+  const name = basename(file).replace(/(?:\.scenario)?\.(?:ya?ml|json)$/, "")
+  const path = out.pathsFor(`${name}-seed-${seed}`).trace
+  const source = tracedSourceOf(appliedSources(scenario, outcome), violation)
+  const about = { why, ...source && { source } }
+  const trace = writtenIfPossible(path, () => writeTrace(path, about, input, lines, violation.broken))
+  const found = { ...violation, steps: performedSteps(steps, outcome), seed, requires: checks.requires ?? [],
+    before: steps.length, isMinimal: true, outcome, trace: path }
+  return { found, trace, paged: trace === undefined ? undefined : writePageBeside(trace) }
+}
+
 /** Rejects with BadInput. */
 export const playScenario = async (scenario: Scenario, options: PlayOptions): Promise<Played> => {
   const began_ms = performance.now()
@@ -94,17 +154,11 @@ export const playScenario = async (scenario: Scenario, options: PlayOptions): Pr
   if (scenario.controllerFaults !== undefined) {
     throw new BadInput({ message: `${scenario.file} is about a controller: use plimsoll check -f FILE -- COMMAND` })
   }
-  const choice = await choiceOf(scenario, options.properties)
-  const { properties } = scriptChecks({ ...checks, steps }, choice)
-  if (steps.some((step) => "select" in step) && !properties.some(({ id }) => id === "app.step-succeeds")) {
-    throw new BadInput({ message: `${file}: "only" or "skip" leaves out app.step-succeeds, which checks the steps` })
-  }
-  const requested = requestedIn(checks, choice)
-  const given = idsOf(choice.properties)
-  const own = properties.filter(({ id }) => given.has(id) || id.startsWith("expect."))
+  const checked = await checksOf(scenario, { steps }, options.properties)
+  const { choice, only, properties, requested } = checked
   const outcomes: Array<Outcome> = []
   const played = (): Played =>
-    ({ seed: first, outcomes, properties, requested, only: choice.only, wall_ms: performance.now() - began_ms })
+    ({ seed: first, outcomes, properties, requested, only, wall_ms: performance.now() - began_ms })
   for (let seed = first; outcomes.length < seeds; seed++) {
     progress?.(outcomes.length / seeds, `seed ${seed}`)
     const planned = withSimpleControlPlane(runInputFor(application, steps, seed, checks), choice)
@@ -112,26 +166,17 @@ export const playScenario = async (scenario: Scenario, options: PlayOptions): Pr
     // A long run has too many events to keep, so a run with a violation is repeated for its trace.
     const milestones: Array<Line> = []
     const outcome = await runYielding(slicedTrial(input, { choice, signal, record: (line) => {
-      if (line.chart === "run.step" || line.event.type === "phase.began") milestones.push(line)
+      if (isMilestone(line)) milestones.push(line)
     } }))
-    refuseInvalid(outcome, scenario)
-    blameUser(outcome.violations.map(({ broken }) => broken), { properties: own })
-    outcomes.push({ ...outcome, undecided: [...unfinished(milestones, scenario), ...outcome.undecided] })
-    const [violation] = outcome.violations
-    if (violation !== undefined) {
+    outcomes.push(checkedOutcome(outcome, milestones, scenario, checked))
+    if (outcome.violations.length > 0) {
       const lines: Array<Line> = []
       const record = (line: Line): void => void lines.push(line)
       const repeated = await runYielding(slicedTrial(input, { choice, record, signal: signal && withGrace(signal) }))
       if (repeated.isStopped) lines.length = 0
-      const name = basename(file).replace(/(?:\.scenario)?\.(?:ya?ml|json)$/, "")
-      const path = out.pathsFor(`${name}-seed-${seed}`).trace
       const why = `plimsoll run ${file} found it with --seed ${seed}`
-      const source = tracedSourceOf(appliedSources(scenario, outcome), violation)
-      const about = { why, ...source && { source } }
-      const trace = writtenIfPossible(path, () => writeTrace(path, about, input, lines, violation.broken))
-      const found = { ...violation, steps: performedSteps(steps, outcome), seed, requires: checks.requires ?? [],
-        before: steps.length, isMinimal: true, outcome, trace: path }
-      return { ...played(), found, trace, paged: trace === undefined ? undefined : writePageBeside(trace) }
+      const saved = savedViolation(scenario, { input, outcome, lines, why }, out)
+      return { ...played(), ...saved }
     }
     if (outcome.isStopped) break
   }

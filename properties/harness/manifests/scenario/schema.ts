@@ -80,7 +80,7 @@ export const forms = {
     for: optional(Schema.String.annotate({ examples: ["rollout", "condition=Available", "create", "delete"] }))
   }),
   expect: form("Fails unless the CEL expression is true now", { ...selecting, that: Text })
-} satisfies Record<Exclude<Step["type"], "inject">, unknown>
+} satisfies Record<Exclude<Step["type"], "inject" | "request">, unknown>
 export type StepName = keyof typeof forms
 export type Body<Name extends StepName> = typeof forms[Name]["fields"]["Type"]
 

@@ -118,7 +118,7 @@ const fieldsOf = (step: Step, application: Objects): Readonly<Record<string, unk
 export const writtenStep = (step: Step, application: Objects, more: object = {}): unknown => {
   const fields: Readonly<Record<string, unknown>> = { ...fieldsOf(step, application), ...more }
   const [key, other] = Object.keys(fields)
-  const isShort = step.type !== "inject" && other === undefined && key === forms[step.type].short
+  const isShort = step.type in forms && other === undefined && key === forms[step.type as keyof typeof forms].short
   return key === undefined ? step.type : { [step.type]: isShort ? fields[key] : fields }
 }
 

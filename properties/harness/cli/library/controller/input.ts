@@ -8,6 +8,7 @@ import type { PropagationPolicy } from "#impl/ports/api.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { builtInResources, type OpenObject } from "#model/kinds/catalogue.ts"
+import * as option from "#properties/harness/cli/library/options.ts"
 import { RunInputs, withOwnForms } from "#properties/harness/engine/campaign/arbitrary.ts"
 import { healed_ms } from "#properties/harness/engine/generators.ts"
 import { validFaults } from "#properties/harness/engine/generators/fault-constraints.ts"
@@ -147,9 +148,8 @@ class Runs extends fc.Arbitrary<RunInput> {
 }
 
 export const inputFor = (controllers: ReadonlyArray<Controller>, options: InputOptions): fc.Arbitrary<RunInput> => {
-  const { faults = 0, step, steps = 1 } = options
-  if (typeof step?.generate !== "function") throw new TypeError('"step" must be a fast-check arbitrary of steps')
-  if (!Number.isInteger(steps) || steps < 1) throw new RangeError(`steps must be a whole number from 1, found ${steps}`)
-  if (!Number.isInteger(faults) || faults < 0) throw new RangeError(`faults must be a whole number, found ${faults}`)
+  const types = { step: option.anything, steps: option.integerFrom(1), faults: option.integerFrom(0) }
+  option.validateOptions("controllerInput()", options, types)
+  if (!option.arbitrary.hasType(options.step)) throw new TypeError('"step" must be a fast-check arbitrary of steps')
   return new RunInputs(new Runs(controllers, options))
 }

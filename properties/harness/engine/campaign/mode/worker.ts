@@ -16,12 +16,15 @@ import type { Choice } from "#properties/harness/engine/check/selection.ts"
 interface Given {
   /** A workload to run instead of generated inputs. */
   readonly input?: RunInput | undefined
+  /** The same, for several runs. */
+  readonly inputs?: Iterable<RunInput> | undefined
   /** Takes the place of the plan's selection. */
   readonly choice?: Choice
 }
 
 export const work = async (
-  plan: Plan, worker: Worker, { lastRun, report, signal }: Controls, { choice: given, input }: Given = {}
+  plan: Plan, worker: Worker, { lastRun, report, signal }: Controls,
+  { choice: given, input, inputs = input && [input] }: Given = {}
 ): Promise<void> => {
   const { about, began_ms = Date.now(), bug, minutes, runs, seed, selected, selfCheck } = plan
   const choice = given ?? await loadChoice(selected ?? {})
@@ -33,7 +36,7 @@ export const work = async (
     return coverage.counts()
   }
   const writer = new Writer(plan.out, {
-    seed, ...worker, isGiven: input !== undefined, features: [...features.keys()],
+    seed, ...worker, isGiven: inputs !== undefined, features: [...features.keys()],
     ...(about === undefined ? {} : { about }),
     ...(bug === undefined ? {} : { bug }), ...(selected === undefined ? {} : { selected }),
     sometimes: generated.options.properties.filter(({ kind }) => kind === "sometimes").map(({ id }) => id)
@@ -45,7 +48,7 @@ export const work = async (
     ...(about === undefined ? {} : { about }),
     ...(minutes === undefined ? {} : { wall_ms: began_ms + minutes * 60_000 - Date.now() }),
     ...(runs === undefined ? {} : { runs: Math.ceil((runs - worker.first) / worker.every) }),
-    ...(input === undefined ? {} : { inputs: [input] }),
+    ...(inputs === undefined ? {} : { inputs }),
     ...(plan.examples ? { examples: { all: wholeCorpus(plan.runs), options: corpus.options } } : {}),
     ...(plan.corpus !== undefined ? { kept: {
       options: corpus.options, loaded: loadCorpus(plan.corpus), save: (entry) => saveEntry(plan.corpus!, entry)

@@ -29,22 +29,37 @@ const confirms = (step: Step, select: Selection): boolean => {
 }
 
 export class Conditions {
-  readonly #steps: ReadonlyArray<Step>
+  readonly #steps: Array<Step> = []
   /** The objects of the kinds that the steps select, by kind and uid. */
-  readonly #objects: ReadonlyMap<string, Map<string, ApiObject>>
-  readonly #matches: ReadonlyMap<Selection, Matches>
+  readonly #objects = new Map<string, Map<string, ApiObject>>()
+  readonly #matches = new Map<Selection, Matches>()
+  /** If steps are added during the run: the last version of every object so far, by uid. */
+  readonly #past: Map<string, { readonly object: ApiObject; readonly isDeleted: boolean }> | undefined
   #onChange: ((kind: string) => void) | undefined
 
-  constructor(steps: ReadonlyArray<Step>) {
-    const selections = steps.flatMap((step) => "select" in step ? [step.select] : [])
-    this.#steps = steps
-    this.#objects = new Map(selections.map(({ kind }) => [kind, new Map()]))
-    this.#matches = new Map(selections.map((select) => [select, new Matches(select)]))
+  /** Without `steps`, each step is added when it begins. */
+  constructor(steps: ReadonlyArray<Step> | undefined) {
+    this.#past = steps === undefined ? new Map() : undefined
+    for (const step of steps ?? []) this.add(step)
+  }
+
+  add(step: Step): void {
+    this.#steps.push(step)
+    if (!("select" in step)) return
+    const matches = new Matches(step.select)
+    const objects = new Map<string, ApiObject>()
+    for (const [uid, { isDeleted, object }] of this.#past ?? []) {
+      matches.observe(object)
+      if (!isDeleted && object.kind === step.select.kind) objects.set(uid, object)
+    }
+    this.#matches.set(step.select, matches)
+    this.#objects.set(step.select.kind, objects)
   }
 
   onEvent({ event }: Line): void {
-    if (this.#objects.size === 0 || !isChange(event)) return
+    if ((this.#objects.size === 0 && this.#past === undefined) || !isChange(event)) return
     const object = event.object as ApiObject
+    this.#past?.set(object.metadata.uid, { object, isDeleted: event.type === "object.deleted" })
     for (const matches of this.#matches.values()) matches.observe(object)
     if (event.type === "object.deleted") this.#objects.get(object.kind)?.delete(object.metadata.uid)
     else this.#objects.get(object.kind)?.set(object.metadata.uid, object)

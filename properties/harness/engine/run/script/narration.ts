@@ -45,6 +45,13 @@ const drainText = ({ keepCordoned, node, timeout_ms }: StepOf<"drain">): string 
   return keepCordoned === true ? drain : `${drain} && kubectl uncordon ${shellWord(node)}`
 }
 
+/** "request: delete pods/web-1 -n shop". */
+const requestText = ({ request }: StepOf<"request">): string => {
+  const { name, namespace = "", resource, verb } = request
+  const body = "patch" in request && resource !== "secrets" ? ` ${JSON.stringify(request.patch)}` : ""
+  return `request: ${verb} ${resource}${name === undefined ? "" : `/${name}`}${inNamespace({ namespace })}${body}`
+}
+
 /** "pod web#2#1 is bound to node-a1". */
 export const turnText = ({ do: verb, node, object, replicas, status = {} }: Turn): string => {
   switch (verb) {
@@ -96,6 +103,7 @@ export const stepText = (step: Step, apply: string, number = 1): string => {
     }
     case "steer": return `the components of ${step.targets.map(named).join(", ")} write in a given order `
       + `(${plural(step.turns.length, "turn")})`
+    case "request": return requestText(step)
     case "heal": return "all faults end"
     case "advance": return `wait ${timeText(step.by_ms)}`
     case "settle": return "wait until the application settles"

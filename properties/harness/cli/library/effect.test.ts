@@ -1,0 +1,177 @@
+/** The `Cluster` service, as a user's test gets it. */
+import { readFileSync, statSync } from "node:fs"
+import { Cause, Effect, Exit, Fiber, Stream } from "effect"
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import { BadInput, Cluster, Inconclusive, Violated } from "#properties/harness/cli/library/effect.ts"
+import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { always, fault, leadsTo } from "#properties/library.ts"
+import { inProcess, newDirectory } from "#properties/testing/cli.ts"
+import { encodeLine } from "#traces/format.ts"
+
+const manifests = packageFile("examples/vitest/web.yaml")
+const provided = (test, options = {}) =>
+  Effect.provide(
+    Cluster.use((cluster) => Effect.gen(() => test(cluster))),
+    Cluster.layer({ manifests, cluster: { nodes: 2 }, out: newDirectory(), ...options })
+  )
+const play = (test, options?) => Effect.runPromise(provided(test, options))
+const failureOf = (test, options?) => Effect.runPromise(Effect.flip(provided(test, options)))
+const target = "deployment/web"
+const settings = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "settings" }, data: { a: "1" } }
+const unschedulable = { patch: { target, patch: { spec: { template: { spec: { nodeSelector: { disk: "none" } } } } } } }
+
+it("answers requests as the API server does, with typed errors", () =>
+  play(function* (cluster) {
+    const created = yield* cluster.create("configmaps", settings)
+    yield* cluster.patch("configmaps", created.metadata, { data: { b: "2" } })
+    expect((yield* cluster.get("configmaps", "settings")).data).toEqual({ a: "1", b: "2" })
+    const tagOf = (request) => Effect.map(Effect.flip(request), ({ _tag }) => _tag)
+    expect(yield* tagOf(cluster.create("configmaps", settings))).toBe("AlreadyExists")
+    expect(yield* tagOf(cluster.update("configmaps", created))).toBe("Conflict")
+    expect(yield* tagOf(cluster.patch("deployments", "web", { spec: { replicas: -1 } }))).toBe("Invalid")
+    yield* cluster.delete("configmaps", "settings")
+    expect(yield* tagOf(cluster.get("configmaps", "settings"))).toBe("NotFound")
+    yield* cluster.step({ wait: { target: "configmap/settings", for: "delete" } })
+    const [first, second] = yield* cluster.list("pods", { labels: { app: "web" } })
+    yield* cluster.evict(first.metadata)
+    expect(yield* tagOf(cluster.evict(second.metadata))).toBe("TooManyRequests")
+    yield* cluster.step("loseControlPlane")
+    expect(yield* tagOf(cluster.list("nodes"))).toMatch(/^(Unreachable|OutcomeUnknown)$/)
+  }))
+
+it("lets exactly the given time pass, and runs concurrent calls in turn", () =>
+  play(function* (cluster) {
+    const before_ms = yield* cluster.now_ms
+    yield* Effect.all([cluster.advance("1m30s"), cluster.advance("2 seconds"), cluster.advance(500)], {
+      concurrency: 3
+    })
+    expect((yield* cluster.now_ms) - before_ms).toBeCloseTo(92_500)
+    const long = yield* Effect.forkChild(cluster.advance("5m"), { startImmediately: true })
+    yield* Fiber.interrupt(long)
+    expect(yield* cluster.list("nodes")).toHaveLength(2)
+    expect((yield* cluster.now_ms) - before_ms).toBeGreaterThan(392_500)
+  }))
+
+it("gives the same events for one seed, and others for another", async () => {
+  const eventsOf = (seed) =>
+    play(
+      function* (cluster) {
+        yield* cluster.inject(fc.sample(fault(cluster.topology), { seed: 1, numRuns: 1 })[0])
+        yield* cluster.step({ restart: target })
+        yield* cluster.finish
+        return (yield* Stream.runCollect(cluster.events)).map(encodeLine).join("\n")
+      },
+      { seed }
+    )
+  const first = await eventsOf(1)
+  expect(first).toContain("fault.injected")
+  expect(first === (await eventsOf(1))).toBe(true)
+  expect(first === (await eventsOf(2))).toBe(false)
+})
+
+const noSettings = always({ id: "mine.none", says: "a claim", each: "configmaps.created", check: () => "is there" })
+const settingsGo = leadsTo({ id: "mine.go", says: "a claim", each: "configmaps", while: () => true, within_ms: 5_000 })
+const stateful = {
+  apiVersion: "apps/v1",
+  kind: "StatefulSet",
+  metadata: { name: "db" },
+  spec: {
+    replicas: 9,
+    minReadySeconds: 20,
+    selector: { matchLabels: { app: "db" } },
+    template: { metadata: { labels: { app: "db" } }, spec: { containers: [{ name: "db", image: "example.com/db" }] } }
+  }
+}
+
+it.each([
+  ["mine.none", { properties: [noSettings] }, (cluster) => cluster.create("configmaps", settings)],
+  [
+    "mine.go",
+    { properties: [settingsGo] },
+    (cluster) => Effect.andThen(cluster.create("configmaps", settings), cluster.advance("10m"))
+  ],
+  ["app.available", { requirements: ["available"] }, (cluster) => cluster.step("restartAll")],
+  ["app.step-succeeds", {}, (cluster) => cluster.step({ expect: { target, that: "object.spec.replicas == 3" } })],
+  [
+    "app.rollout-finishes",
+    {},
+    // The StatefulSet lengthens the deadline in the middle of the run.
+    (cluster) =>
+      Effect.all([cluster.step(unschedulable), cluster.settle, cluster.step({ apply: stateful }), cluster.finish])
+  ]
+])("a violation of %s fails the call, and its trace replays without the test", async (property, options, violate) => {
+  const error = await failureOf(function* (cluster) {
+    yield* cluster.list("pods")
+    yield* cluster.step({ scale: { target, replicas: 2, for: "3s" } })
+    yield* violate(cluster)
+  }, options)
+  expect(error).toBeInstanceOf(Violated)
+  expect(error.findings[0]).toMatchObject({ property, steps: expect.arrayContaining(["request: list pods"]) })
+  expect(await inProcess("replay", error.findings[0].trace)).toMatchObject({
+    stderr: "",
+    status: 0,
+    stdout: expect.stringContaining("byte for byte")
+  })
+})
+
+it("checks the recovery at the end of the scope, unless the test has failed", async () => {
+  const exit = await Effect.runPromiseExit(provided((cluster) => cluster.step(unschedulable)[Symbol.iterator]()))
+  expect(Exit.isFailure(exit) && Cause.squash(exit.cause)).toBeInstanceOf(Violated)
+  const own = await Effect.runPromiseExit(
+    provided(function* (cluster) {
+      yield* cluster.step(unschedulable)
+      yield* Effect.fail("mine")
+    })
+  )
+  expect(Exit.isFailure(own) && own.cause.reasons).toMatchObject([{ error: "mine" }])
+})
+
+it.each([
+  ["a property never applied", { properties: [noSettings] }, (cluster) => cluster.finish, "mine.none"],
+  [
+    "only reads disrupted nothing",
+    { requirements: ["available"] },
+    (cluster) => Effect.andThen(cluster.list("pods"), cluster.finish),
+    "app.available"
+  ],
+  [
+    "a step never returned",
+    {},
+    (cluster) => Effect.andThen(cluster.step("loseControlPlane"), cluster.step({ restart: target })),
+    "never returned"
+  ],
+  ["a step follows the end", {}, (cluster) => Effect.andThen(cluster.finish, cluster.settle), "has ended"]
+])("is inconclusive if %s", async (_, options, test, reason) => {
+  const error = await failureOf((cluster) => test(cluster)[Symbol.iterator](), options)
+  expect(error).toBeInstanceOf(Inconclusive)
+  expect(error.reasons[0].message).toContain(reason)
+})
+
+it("refuses bad input with its name, and goes on", async () => {
+  const refusal = (effect) => Effect.map(Effect.flip(effect), (error) => error instanceof BadInput && error.message)
+  await play(function* (cluster) {
+    expect(yield* refusal(cluster.step({ loseNode: "node-z9" }))).toContain('unknown node "node-z9"')
+    expect(yield* refusal(cluster.list("pdos"))).toContain('unknown kind "pdos"')
+    expect(yield* refusal(cluster.list("pods", { label: {} }))).toContain('the nearest option is "labels"')
+    expect(yield* refusal(cluster.create("pods", {}))).toContain("metadata must be an object")
+    expect(yield* refusal(cluster.advance("soon"))).toContain("a duration")
+    expect(yield* refusal(cluster.advance("100h"))).toContain("72h")
+    expect(yield* refusal(cluster.step({ steer: { targets: [target], turns: [] } }))).toContain("steer")
+    expect((yield* cluster.finish).checked).toContain("app.pod-ready")
+  })
+  const ofOptions = (options) => Effect.runPromise(refusal(provided(function* () {}, options)))
+  expect(await ofOptions({ manifest: manifests })).toContain('the nearest option is "manifests"')
+  expect(await ofOptions({ seed: "1" })).toContain("seed")
+})
+
+it("starts without manifests, and keeps a Secret's value out of the report", async () => {
+  const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "key" }, stringData: { key: "Zq7-value-93" } }
+  const leak = always({ id: "mine.leak", says: "a claim", each: "secrets.created", check: () => "has Zq7-value-93" })
+  const options = { manifests: undefined, properties: [leak] }
+  const error = await failureOf((cluster) => cluster.create("secrets", secret)[Symbol.iterator](), options)
+  const { trace } = error.findings[0]
+  expect(error.message).not.toContain("Zq7-value-93")
+  expect(readFileSync(trace, "utf8")).toContain("Zq7-value-93")
+  expect(statSync(trace).mode & 0o077).toBe(0)
+})

@@ -1,0 +1,189 @@
+/**
+ * A scenario whose steps come one at a time. Its input is that of a scenario with the same steps, so its trace replays
+ * without the program that chose them.
+ */
+import type { Line } from "#model/events.ts"
+import type { ScriptObject, Step } from "#model/events/steps.ts"
+import { type ScenarioResult, scenarioResult } from "#properties/harness/cli/library/scenario-test.ts"
+import { badInputAt, childOf, type Located } from "#properties/harness/engine/files/documents.ts"
+import type { RunInput, Topology } from "#properties/harness/engine/generators/run-input.ts"
+import type { Sliced } from "#properties/harness/engine/processes/slices.ts"
+import { OutputDirectory } from "#properties/harness/engine/report/output-directory.ts"
+import { Inconclusive } from "#properties/harness/cli/library/verdict-errors.ts"
+import type { Run } from "#properties/harness/engine/run.ts"
+import type { Response } from "#properties/harness/engine/run/script/driver.ts"
+import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
+import { runInputFor, withSimpleControlPlane } from "#properties/harness/manifests/application/run-input.ts"
+import { type Outcome, slicedTrial } from "#properties/harness/manifests/application/trial.ts"
+import { fieldUsesIn } from "#properties/harness/manifests/fields/uses.ts"
+import { allowedBy } from "#properties/harness/manifests/render/allowed.ts"
+import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
+import {
+  checkedOutcome,
+  isMilestone,
+  savedViolation,
+  type ScenarioChecks
+} from "#properties/harness/manifests/run-scenario/play.ts"
+import { manifestsAt, placedLater, type Scenario } from "#properties/harness/manifests/scenario.ts"
+import { checkLimits } from "#properties/harness/manifests/scenario/limits.ts"
+import type { Scope } from "#properties/harness/manifests/scenario/names.ts"
+import { decodeStep, stepOf } from "#properties/harness/manifests/scenario/read-steps.ts"
+
+export class Session {
+  /** The events that have been checked. */
+  readonly lines: Array<Line> = []
+  /** Present once the run is over: its result, or the error that ended it. */
+  ending: { readonly result: ScenarioResult } | { readonly error: unknown } | undefined
+  /** The scenario before its first step. */
+  readonly #first: Scenario
+  readonly #checks: ScenarioChecks
+  readonly #out: string
+  readonly #trial: Sliced<Outcome>
+  /** The objects that requests have created. Later steps may name them. */
+  readonly #created: Array<ScriptObject> = []
+  readonly #began_ms = performance.now()
+  #scenario: Scenario
+  #input: RunInput
+  #run: Run | undefined
+  /** True from the moment at which a step is added until the run has left the pause before it. */
+  #hasNewStep = false
+  #isHealed = false
+
+  /** The scenario must have no steps. */
+  constructor(scenario: Scenario, checks: ScenarioChecks, out: string) {
+    this.#first = this.#scenario = scenario
+    this.#checks = checks
+    this.#out = out
+    this.#input = withSimpleControlPlane(this.#inputWith([], []), checks.choice)
+    this.#trial = slicedTrial(this.#input, {
+      choice: checks.choice,
+      onStart: (run) => void (this.#run = run),
+      record: (line) => {
+        this.lines.push(line)
+        if (line.event.type === "phase.began") this.#isHealed = line.event.phase === "healed"
+      }
+    })
+  }
+
+  get topology(): Topology {
+    return this.#input.topology
+  }
+
+  get now_ms(): number {
+    return this.#run!.world.now_ms
+  }
+
+  /** Of the last request. */
+  get response(): Response {
+    return this.#run!.driver!.response!
+  }
+
+  /** What the names in the next step can refer to. */
+  get scope(): Scope {
+    const { application, namespace, origins } = this.#scenario
+    const applied = origins.flatMap(({ manifests }) => manifests.map(({ object }) => object))
+    return { objects: [...application.objects, ...this.#created, ...applied], namespace, topology: this.topology }
+  }
+
+  /** A part of the next step. Messages give its number in place of a line, and count the deployment as step 1. */
+  located(value: unknown): Located {
+    return { file: this.#scenario.file, value, lineAt: () => this.#scenario.steps.length + 2 }
+  }
+
+  onCreated(object: ScriptObject): void {
+    this.#created.push(object)
+  }
+
+  /** Adds a step in the form of a scenario. Throws BadInput, and then adds nothing. */
+  addWritten(value: unknown): void {
+    const written = decodeStep(this.located(value))
+    if (written.name === "steer") throw badInputAt(written.at, [], "only a scenario can have a steer step")
+    const { chart, namespace } = this.#scenario
+    const { scope } = this
+    const sources = childOf(written.at, "manifests")
+    const allowed = chart.allow === undefined ? undefined : allowedBy(chart.allow)
+    const given = manifestsAt(sources, ".", () => {}, { ...chart, allowed })
+    const known = [...scope.objects.map((object) => ({ object }) as Manifest), ...given]
+    const manifests = given.map((manifest) => placedLater(manifest, known, namespace))
+    const objects = manifests.map(({ object }) => object)
+    const step = stepOf(
+      written,
+      { ...scope, objects: [...scope.objects, ...objects] },
+      sources.value === undefined ? undefined : objects
+    )
+    this.add(step, manifests, childOf(written.at, "mustAffect").value === true)
+  }
+
+  /** The run must be paused. Throws BadInput, and then adds nothing. */
+  add(step: Step, manifests: ReadonlyArray<Manifest> = [], mustAffect = false): void {
+    const { aimed, application, origins } = this.#scenario
+    const steps = [...this.#scenario.steps, step]
+    const at = this.located(step)
+    checkLimits(at, steps, manifests, this.topology.workers.length)
+    knownSecrets.add(step)
+    this.#input = { ...this.#inputWith(steps, this.#input.script!.deadlines_ms!), topology: this.topology }
+    const fieldUses = [...(application.fieldUses ?? []), ...fieldUsesIn(manifests.map(({ object }) => object))]
+    this.#scenario = {
+      ...this.#scenario,
+      application: { ...application, fieldUses },
+      steps,
+      aimed: [...aimed, { step, mustAffect }],
+      origins: [...origins, { line: at.lineAt([]), manifests }]
+    }
+    this.#run!.extend(this.#input)
+    this.#hasNewStep = true
+  }
+
+  /** Runs until the last step has returned. Throws if the run ends instead, or has ended. */
+  *untilPaused(): Sliced<void> {
+    while (this.ending === undefined && !this.#awaitsStep()) yield this.#runSlice()
+    if (this.ending === undefined) return
+    if ("error" in this.ending) throw this.ending.error
+    const message = "the run has ended, so it takes no further step"
+    throw new Inconclusive(`Inconclusive: ${message}`, [{ message }])
+  }
+
+  /** Ends every fault, and runs until the application has recovered. Throws unless the verdict is "held". */
+  *finish(): Sliced<ScenarioResult> {
+    while (this.ending === undefined) yield this.#runSlice()
+    if ("error" in this.ending) throw this.ending.error
+    return this.ending.result
+  }
+
+  #awaitsStep(): boolean {
+    const run = this.#run
+    if (this.#hasNewStep || run?.driver?.isPaused !== true) return false
+    return run.violations().length === 0 && !this.#isHealed
+  }
+
+  #runSlice(): void {
+    try {
+      this.#hasNewStep = false
+      const slice = this.#trial.next()
+      if (slice.done === true) this.ending = { result: this.#conclude(slice.value) }
+    } catch (error) {
+      this.ending = { error }
+    }
+  }
+
+  #inputWith(steps: ReadonlyArray<Step>, earlierDeadlines_ms: ReadonlyArray<number>): RunInput {
+    const { application, checks, seed } = this.#first
+    const input = runInputFor(application, steps, seed, checks)
+    const script = input.script!
+    return { ...input, script: { ...script, deadlines_ms: [...earlierDeadlines_ms, script.deadline_ms] } }
+  }
+
+  #conclude(ofTrial: Outcome): ScenarioResult {
+    const { lines } = this
+    const scenario = this.#scenario
+    const outcome = checkedOutcome(ofTrial, lines.filter(isMilestone), scenario, this.#checks)
+    const wall_ms = performance.now() - this.#began_ms
+    const played = { ...this.#checks, seed: scenario.seed, outcomes: [outcome], wall_ms }
+    if (outcome.violations.length === 0) return scenarioResult(played, scenario)
+    const out = new OutputDirectory(this.#out, "plimsoll/effect")
+    const why = `a test found it through plimsoll/effect with seed ${scenario.seed}`
+    const saved = savedViolation(scenario, { input: this.#input, outcome, lines, why }, out)
+    out.close()
+    return scenarioResult({ ...played, ...saved }, scenario)
+  }
+}
