@@ -1,5 +1,6 @@
 /** The `Cluster` service, as a user's test gets it. */
 import { readFileSync, statSync } from "node:fs"
+import { join } from "node:path"
 import { Cause, Effect, Exit, Fiber, Stream } from "effect"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
@@ -77,7 +78,7 @@ const stateful = {
   kind: "StatefulSet",
   metadata: { name: "db" },
   spec: {
-    replicas: 9,
+    replicas: 2,
     minReadySeconds: 20,
     selector: { matchLabels: { app: "db" } },
     template: { metadata: { labels: { app: "db" } }, spec: { containers: [{ name: "db", image: "example.com/db" }] } }
@@ -110,6 +111,19 @@ it.each([
   expect(error.findings[0]).toMatchObject({ property, steps: expect.arrayContaining(["request: list pods"]) })
   expect(await inProcess("replay", error.findings[0].trace)).toMatchObject({
     stderr: "",
+    status: 0,
+    stdout: expect.stringContaining("byte for byte")
+  })
+})
+
+it("writes a trace that replays if the test's own assertion fails", async () => {
+  const trace = join(newDirectory(), "run.ndjson")
+  const test = function* (cluster) {
+    yield* cluster.step({ loseNode: { nodeOf: target } })
+    expect(yield* cluster.list("nodes")).toEqual([])
+  }
+  await expect(play(test, { trace })).rejects.toThrow("to deeply equal []")
+  expect(await inProcess("replay", trace)).toMatchObject({
     status: 0,
     stdout: expect.stringContaining("byte for byte")
   })

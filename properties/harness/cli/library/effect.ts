@@ -120,10 +120,14 @@ const make = Effect.fnUntraced(function* (
       () => {}
     )
   const finish = inTurn(() => session.finish())
-  // A finalizer has no error channel. A run that has ended has already failed one of the calls.
-  yield* Effect.addFinalizer((exit) =>
-    Exit.isSuccess(exit) && session.ending === undefined ? Effect.orDie(finish) : Effect.void
-  )
+  yield* Effect.addFinalizer((exit) => {
+    // One of the calls has already returned the verdict.
+    if (session.ending !== undefined) return Effect.void
+    // A finalizer has no error channel.
+    if (Exit.isSuccess(exit)) return Effect.orDie(finish)
+    // Only the trace of a complete run replays.
+    return options.trace === undefined ? Effect.void : Effect.ignore(finish)
+  })
   return {
     ...requestsOf(perform),
     step: (step) => performWritten(() => step),

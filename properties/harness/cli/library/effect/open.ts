@@ -30,6 +30,8 @@ export interface LayerOptions extends Omit<typeof Settings.Type, Replaced | (typ
   readonly properties?: ReadonlyArray<UserProperty> | string | URL
   /** The directory for the trace of a violation (default: "plimsoll-out"). */
   readonly out?: string | URL
+  /** Also write the trace of the run to this file, whether the test passes or fails. */
+  readonly trace?: string | URL
 }
 
 const caller = "Cluster.layer()"
@@ -38,7 +40,8 @@ const optionTypes: Readonly<Record<string, option.OptionType>> = {
   ...Object.fromEntries(settings.map((key) => [key, option.anything])),
   later: option.anything,
   properties: option.either(option.propertyList, option.path),
-  out: option.path
+  out: option.path,
+  trace: option.path
 }
 
 /** Runs a validation of `options.ts`. Throws BadInput, which is an expected failure of an Effect. */
@@ -50,10 +53,12 @@ export const asBadInput = (validate: () => void): void => {
   }
 }
 
+const pathOf = (given: string | URL): string => (given instanceof URL ? fileURLToPath(given) : given)
+
 /** Rejects with BadInput. */
 export const openSession = async (options: LayerOptions): Promise<Session> => {
   asBadInput(() => option.validateOptions(caller, options, optionTypes))
-  const { later, out = "plimsoll-out", properties, ...given } = options
+  const { later, out = "plimsoll-out", properties, trace, ...given } = options
   const own = Array.isArray(properties) ? properties : undefined
   const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name: given.namespace ?? "default" } }
   const value = plainData({
@@ -76,5 +81,5 @@ export const openSession = async (options: LayerOptions): Promise<Session> => {
   const checks = await checksOf(scenario, { deadlines_ms: [] }, ownChecked)
   // The caller may read any Secret.
   const withValues = withStandIns(scenario, { keepsValues: true, files: modules })
-  return new Session(withValues, checks, out instanceof URL ? fileURLToPath(out) : out)
+  return new Session(withValues, checks, { out: pathOf(out), trace: trace && pathOf(trace) })
 }

@@ -28,6 +28,14 @@ import { manifestsAt, placedLater, type Scenario } from "#properties/harness/man
 import { checkLimits } from "#properties/harness/manifests/scenario/limits.ts"
 import type { Scope } from "#properties/harness/manifests/scenario/names.ts"
 import { decodeStep, stepOf } from "#properties/harness/manifests/scenario/read-steps.ts"
+import { writeTrace } from "#properties/harness/manifests/worker.ts"
+
+export interface Files {
+  /** The directory for the trace of a violation. */
+  readonly out: string
+  /** The path of a trace that is written whatever the verdict is. */
+  readonly trace: string | undefined
+}
 
 export class Session {
   /** The events that have been checked. */
@@ -37,7 +45,7 @@ export class Session {
   /** The scenario before its first step. */
   readonly #first: Scenario
   readonly #checks: ScenarioChecks
-  readonly #out: string
+  readonly #files: Files
   readonly #trial: Sliced<Outcome>
   /** The objects that requests have created. Later steps may name them. */
   readonly #created: Array<ScriptObject> = []
@@ -50,10 +58,10 @@ export class Session {
   #isHealed = false
 
   /** The scenario must have no steps. */
-  constructor(scenario: Scenario, checks: ScenarioChecks, out: string) {
+  constructor(scenario: Scenario, checks: ScenarioChecks, files: Files) {
     this.#first = this.#scenario = scenario
     this.#checks = checks
-    this.#out = out
+    this.#files = files
     this.#input = withSimpleControlPlane(this.#inputWith([], []), checks.choice)
     this.#trial = slicedTrial(this.#input, {
       choice: checks.choice,
@@ -179,9 +187,13 @@ export class Session {
     const outcome = checkedOutcome(ofTrial, lines.filter(isMilestone), scenario, this.#checks)
     const wall_ms = performance.now() - this.#began_ms
     const played = { ...this.#checks, seed: scenario.seed, outcomes: [outcome], wall_ms }
-    if (outcome.violations.length === 0) return scenarioResult(played, scenario)
-    const out = new OutputDirectory(this.#out, "plimsoll/effect")
-    const why = `a test found it through plimsoll/effect with seed ${scenario.seed}`
+    const why = `a test played it through plimsoll/effect with seed ${scenario.seed}`
+    const broken = outcome.violations[0]?.broken
+    // The caller's properties may have kept the run going, and a replay lacks them.
+    const pinned = broken === undefined ? { ...this.#input, until_ms: outcome.virtual_ms } : this.#input
+    if (this.#files.trace !== undefined) writeTrace(this.#files.trace, { why }, pinned, lines, broken)
+    if (broken === undefined) return scenarioResult(played, scenario)
+    const out = new OutputDirectory(this.#files.out, "plimsoll/effect")
     const saved = savedViolation(scenario, { input: this.#input, outcome, lines, why }, out)
     out.close()
     return scenarioResult({ ...played, ...saved }, scenario)
