@@ -2,7 +2,7 @@
 import type { Observed } from "#model/composition/mover.ts"
 import { patched, type Request } from "#model/composition/requests.ts"
 import type { Change, Changes } from "#model/composition/scope.ts"
-import { activePodsOf, currentOf, shortfallOf, type Workload } from "#model/composition/workloads.ts"
+import { activePodsOf, requiredIn, shortfallOf, type Workload } from "#model/composition/workloads.ts"
 import type { Target } from "#model/events/steps.ts"
 import { powerLoss, powerOn } from "#model/hardware/steps.ts"
 import { resourceOfKind } from "#model/kinds.ts"
@@ -36,13 +36,13 @@ export const anyOf =
     all.flatMap((changes) => changes(moment))
 
 const specChange = (objects: Observed, workload: Workload, spec: object): ReadonlyArray<Request> => [
-  { verb: "patch", target: currentOf(objects, workload), parts: { spec } }
+  { verb: "patch", target: requiredIn(objects, workload), parts: { spec } }
 ]
 
 export const restart =
   (workload: Workload): Changes =>
   ({ objects }) => {
-    const { template } = currentOf(objects, workload).spec
+    const { template } = requiredIn(objects, workload).spec
     const key = "kubectl.kubernetes.io/restartedAt"
     const annotations = { ...template.metadata.annotations, [key]: `after ${template.metadata.annotations?.[key]}` }
     const restarted: PodTemplate = { ...template, metadata: { ...template.metadata, annotations } }
@@ -54,7 +54,7 @@ export const restart =
 export const setImage =
   (workload: Workload, image: string): Changes =>
   ({ objects }) => {
-    const { template } = currentOf(objects, workload).spec
+    const { template } = requiredIn(objects, workload).spec
     const [first, ...others] = template.spec.containers
     const spec = { ...template.spec, containers: [{ ...first!, image }, ...others] }
     const step = { type: "setImage", target: targetOf(workload), container: first!.name, image } as const

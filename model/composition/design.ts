@@ -2,13 +2,16 @@
 import leven from "leven"
 import type { AnyStateMachine, EventFromLogic } from "xstate"
 import type { Cache } from "#model/caches.ts"
+import type { ChartStep } from "#model/composition/chart-step.ts"
 import type { Mover, Observed } from "#model/composition/mover.ts"
 import { type CustomKind, type CustomObject, isCustomKind } from "#model/composition/requests.ts"
 import type { Condition } from "#model/described.ts"
-import { type ChartMemory, initialMemoryOf, syncFor } from "#model/internal/chart-steps.ts"
+import { type ChartMemory, initialMemoryOf, stepFor } from "#model/internal/chart-steps.ts"
+import { syncOf } from "#model/internal/chart-syncs.ts"
 import { metadataOf, referenceTo } from "#model/internal/new-objects.ts"
 import { withReplaced } from "#model/internal/replaced-conditions.ts"
-import type { ApiObject, Objects, Resource } from "#model/kinds.ts"
+import { booleanFrom, wrongResult } from "#model/internal/user-results.ts"
+import { type ApiObject, type GivenObjects, isResource, kinds, type Objects, type Resource } from "#model/kinds.ts"
 import type { GivenPodSpec, Pod } from "#model/objects/pod.ts"
 import { defaultPodSpec, qosClassOf } from "#model/objects/pod/defaults.ts"
 
@@ -19,6 +22,8 @@ interface Identity extends Partial<Pick<Pod["metadata"], "annotations" | "finali
   /** The object that controls it. */
   readonly owner?: ApiObject | CustomObject
 }
+
+const identityFields = ["annotations", "finalizers", "generateName", "labels", "name", "owner"]
 
 const metadataFor = ({ generateName, name, owner, ...others }: Identity): Pod["metadata"] => {
   if ((name ?? generateName) === undefined) throw new Error("a new object needs a name or a generateName")
@@ -35,6 +40,24 @@ export const podWith = ({ spec: given, ...identity }: Identity & { readonly spec
   const spec = defaultPodSpec({ containers: [{ name: "main", image: "web:1" }], ...given })
   const status = { phase: "Pending", qosClass: qosClassOf(spec) }
   return { apiVersion: "v1", kind: "Pod", metadata: metadataFor(identity), spec, status } as Pod
+}
+
+type Contents<R extends Resource> = Omit<GivenObjects[R], "apiVersion" | "kind" | "metadata">
+
+/** A new object of a built-in resource, such as "configmaps". It has the given fields, and no defaults. */
+export const objectWith = <R extends Resource>(resource: R, fields: Identity & Partial<Contents<R>>): Objects[R] => {
+  if (!isResource(resource)) throw new Error(`there is no built-in resource "${resource}"`)
+  const { group, kind, namespaced, subresources, version } = kinds[resource]
+  const isOfIdentity = ([key]: [string, unknown]): boolean => identityFields.includes(key)
+  const entries = Object.entries(fields)
+  const { namespace, ...metadata } = metadataFor(Object.fromEntries(entries.filter(isOfIdentity)))
+  return {
+    apiVersion: group === "" ? version : `${group}/${version}`,
+    kind,
+    metadata: { ...metadata, ...(namespaced && { namespace }) },
+    ...(subresources.includes("status") && { spec: {}, status: {} }),
+    ...Object.fromEntries(entries.filter((entry) => !isOfIdentity(entry)))
+  } as unknown as Objects[R]
 }
 
 export interface CustomResource<Spec, Status> {
@@ -93,17 +116,22 @@ export const controller = <Of extends Subjects, Chart extends AnyStateMachine>(g
   const { chart, events, name, of, process = name } = given
   const missing = (["name", "of", "chart", "events"] as const).find((field) => given[field] === undefined)
   if (missing !== undefined) throw new Error(`a controller needs the field ${missing}`)
+  const chartSteps = (objects: Observed, subject: ApiObject, memory: object | undefined): ReadonlyArray<ChartStep> => {
+    const offered = events(objects, subject as SubjectOf<Of>)
+    if (typeof offered !== "object" || offered === null || !(Symbol.iterator in offered)) {
+      throw wrongResult("the function events", offered, "an array or a generator of events")
+    }
+    const situation = { subject: subject.metadata.name, memory: memory as ChartMemory }
+    return [...offered].flatMap((event) => stepFor(chart, event, situation) ?? [])
+  }
   return {
     name: `the ${name}`,
     process,
     of: typeof of === "string" ? of : of.kind,
     initialMemory: naming(name, () => initialMemoryOf(chart)),
-    syncs: (objects, subject: ApiObject, memory) => {
-      const situation = { objects, subject: subject.metadata.name, memory: memory as ChartMemory }
-      return naming(name, () =>
-        [...events(objects, subject as SubjectOf<Of>)].flatMap((event) => syncFor(chart, event, situation) ?? [])
-      )
-    }
+    chartSteps: (objects, subject, memory) => naming(name, () => chartSteps(objects, subject, memory)),
+    syncs: (objects, subject, memory) =>
+      naming(name, () => chartSteps(objects, subject, memory).flatMap((step) => syncOf(objects, step) ?? []))
   }
 }
 
@@ -111,8 +139,10 @@ export const controller = <Of extends Subjects, Chart extends AnyStateMachine>(g
 export const withCondition = <View, Write>(
   movers: ReadonlyArray<Mover>,
   name: string,
-  condition: Condition<View, Write>
+  given: Condition<View, Write>
 ): ReadonlyArray<Mover> => {
+  const holds = (view: View, write: Write): boolean => booleanFrom(`the condition ${name}`, given.holds(view, write))
+  const condition = { ...given, holds }
   const has = ({ conditions }: Mover): boolean => conditions?.has(name) === true
   if (movers.some(has)) return movers.map((mover) => (has(mover) ? withReplaced(mover, name, condition) : mover))
   const known = movers.flatMap((mover) => Array.from(mover.conditions ?? [], (other) => ({ mover, other })))

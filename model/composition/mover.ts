@@ -3,6 +3,7 @@
  * type is due and that the rules allow, or several of them from one view.
  */
 import type { Cache, Caches } from "#model/caches.ts"
+import type { ChartRequest, ChartStep } from "#model/composition/chart-step.ts"
 import type { CustomKind, Machine, Request, Stored } from "#model/composition/requests.ts"
 import { withoutCondition } from "#model/described.ts"
 import type { Resource } from "#model/kinds.ts"
@@ -37,6 +38,8 @@ export interface Sync {
   readonly says?: string
   /** The same for a refusal of the requests. Without it, a refused step does not happen. */
   readonly ifRefused?: Pick<Sync, "memory" | "says">
+  /** For a step of a user's chart: its event and its request, by which a replay recognises it. */
+  readonly origin?: { readonly event: string; readonly request: ChartRequest | undefined; readonly patch?: string }
 }
 
 /** The built-in processes whose caches may lag. A user's mover may name another. */
@@ -58,6 +61,8 @@ export interface Mover {
   /** What it remembers of a new subject, and after a crash. With one, all objects keep their names. */
   readonly initialMemory?: object
   readonly syncs: (objects: Observed, subject: never, memory?: object) => Iterable<Sync>
+  /** Set by `controller`: the same steps before their responses, which the simulator takes. */
+  readonly chartSteps?: (objects: Observed, subject: never, memory: object) => ReadonlyArray<ChartStep>
   /** The names of the conditions in its rules. */
   readonly conditions?: ReadonlySet<string>
   readonly without?: (condition: string) => Mover

@@ -2,16 +2,18 @@
  * What a write does to the stored objects, in the exhaustive search.
  * Source: apiserver pkg/registry/generic/registry/store.go Create, Update, Delete; registry/core/pod/strategy.go
  *         CheckGracefulDelete; storage.go BindingREST; plugin/pkg/admission/defaulttolerationseconds, v1.36.
- * Deviates: Objects have no resourceVersion, so an update conflicts only if the stored object has other contents.
+ * Deviates: The search validates no object, and one request may write both the spec and the status.
  * Deviates: The generation stays 1. A change of the spec sets status.observedGeneration to 0 instead.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { isVersion, versionOf, withoutVersions } from "#model/internal/resource-versions.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { defaultTolerationSeconds_s, epoch_ms } from "#model/limits.ts"
 import { equal } from "#model/objects/equality.ts"
+import type { Node } from "#model/objects/node.ts"
 import type { Pod, Toleration } from "#model/objects/pod.ts"
 import { withLabelKeys } from "#model/objects/pod/label-keys.ts"
-import { notReadyKey, toleratesTaint, unreachableKey } from "#model/objects/taints.ts"
+import { notReadyKey, toleratesTaint, unreachableKey, zoneLabel } from "#model/objects/taints.ts"
 import { timeOf } from "#model/objects/time.ts"
 import { isOver } from "#model/pod/phase.ts"
 
@@ -42,17 +44,31 @@ export interface CustomObject<Spec = object, Status = object> {
 
 export type Stored = ApiObject | Machine | CustomObject
 
+/** The request is refused unless the stored object has these values in its metadata. */
+export interface Preconditions {
+  readonly uid?: string | undefined
+  readonly resourceVersion?: string | undefined
+}
+
+type Labels = Readonly<Record<string, string>>
+
 export type Request =
   /** A pod with a generateName has no name of its own. Views name it by its position. */
   | { readonly verb: "create"; readonly target: Stored }
-  /** It conflicts unless `target` is stored. */
+  /** It conflicts if the object has been written since `target` was read. */
   | { readonly verb: "update"; readonly target: Stored; readonly object: Stored }
-  /** It replaces the given fields of each part, in whichever version is stored. */
+  /** It replaces the given fields of each part, in whichever version is stored, unless it names one. */
   | { readonly verb: "patch"; readonly target: Stored; readonly parts: Parts }
-  | { readonly verb: "bind"; readonly target: Pod; readonly node: string }
-  | { readonly verb: "delete"; readonly target: Stored; readonly isForced?: boolean }
+  /** `labels` are those of `topologyLabelsOf`. */
+  | { readonly verb: "bind"; readonly target: Pod; readonly node: string; readonly labels?: Labels | undefined }
+  | {
+      readonly verb: "delete"
+      readonly target: Stored
+      readonly isForced?: boolean
+      readonly preconditions?: Preconditions | undefined
+    }
 
-type Parts = Readonly<Partial<Record<"metadata" | "spec" | "status", object>>>
+export type Parts = Readonly<Partial<Record<"metadata" | "spec" | "status", object>>>
 
 /** `object` is absent if nothing is stored after the request. */
 export type Result = { readonly isRefused: true } | { readonly isRefused: false; readonly object: Stored | undefined }
@@ -66,6 +82,14 @@ export const patched = <Patched extends Stored>(object: Patched, parts: Parts): 
     { ...(object as Parts)[part as "spec"], ...fields }
   ])
   return { ...object, ...Object.fromEntries(entries) }
+}
+
+export const topologyKeys: ReadonlyArray<string> = ["topology.kubernetes.io/region", zoneLabel]
+
+/** The labels that a binding copies to the pod. Source: plugin/pkg/admission/podtopologylabels, v1.36. */
+export const topologyLabelsOf = (node: Node | undefined): Labels | undefined => {
+  const labels = Object.entries(node?.metadata.labels ?? {}).filter(([key]) => topologyKeys.includes(key))
+  return labels.length === 0 ? undefined : Object.fromEntries(labels)
 }
 
 const admitted = (pod: Pod): Pod => {
@@ -102,6 +126,41 @@ const deleted = (object: Stored, isForced: boolean): Stored | undefined => {
   return unlessReleased(patched(object, { metadata: { deletionTimestamp: time, deletionGracePeriodSeconds } }))
 }
 
+const meets = (stored: Stored, { resourceVersion, uid }: Preconditions = {}): boolean =>
+  (uid === undefined || uid === stored.metadata.uid) &&
+  (resourceVersion === undefined || resourceVersion === versionOf(stored, 0))
+
+/** A terminating object gets no new finalizer. */
+const written = (stored: Stored, object: Stored): Result => {
+  const { deletionTimestamp, finalizers: before = [] } = stored.metadata as Pod["metadata"]
+  const { finalizers = [] } = object.metadata as Pod["metadata"]
+  if (deletionTimestamp !== undefined && finalizers.some((finalizer) => !before.includes(finalizer))) return refused
+  return stores(unlessReleased(withGeneration(stored, object)))
+}
+
+/** Only a user's controller reads versions. Other senders' updates compare the contents. */
+const updated = (stored: Stored, target: Stored, object: Stored): Result => {
+  const { resourceVersion } = target.metadata as Preconditions
+  if (!isVersion(resourceVersion)) return equal(stored, target) ? written(stored, object) : refused
+  if (!meets(stored, { resourceVersion })) return refused
+  const { deletionGracePeriodSeconds, deletionTimestamp, uid } = stored.metadata as Pod["metadata"]
+  const metadata = { deletionGracePeriodSeconds, deletionTimestamp, uid }
+  return written(stored, patched(withoutVersions(object), { metadata }))
+}
+
+const afterPatch = (stored: Stored, parts: Parts): Result => {
+  const { resourceVersion } = (parts.metadata ?? {}) as Preconditions
+  if (isVersion(resourceVersion) && !meets(stored, { resourceVersion })) return refused
+  return written(stored, patched(stored, isVersion(resourceVersion) ? withoutVersions(parts) : parts))
+}
+
+const bound = (pod: Pod, { labels, node, target }: Request & { readonly verb: "bind" }): Result => {
+  const isNamesake = pod.metadata.generateName === undefined && pod.metadata.uid !== target.metadata.uid
+  if (Boolean(pod.spec.nodeName) || hasDeletionTimestamp(pod) || isNamesake) return refused
+  const metadata = labels === undefined ? {} : { labels: { ...pod.metadata.labels, ...labels } }
+  return stores(patched(pod, { metadata, spec: { nodeName: node } }))
+}
+
 /** `stored` is the object with the target's name. A deletion of an absent object succeeds, as its sender sees it. */
 export const apply = (stored: Stored | undefined, request: Request): Result => {
   if (request.verb === "create") {
@@ -111,14 +170,13 @@ export const apply = (stored: Stored | undefined, request: Request): Result => {
   if (stored === undefined) return request.verb === "delete" ? stores(undefined) : refused
   switch (request.verb) {
     case "update":
-      return equal(stored, request.target) ? stores(unlessReleased(withGeneration(stored, request.object))) : refused
+      return updated(stored, request.target, request.object)
     case "patch":
-      return stores(unlessReleased(withGeneration(stored, patched(stored, request.parts))))
+      return afterPatch(stored, request.parts)
     case "bind":
-      if (Boolean((stored as Pod).spec.nodeName) || hasDeletionTimestamp(stored as Pod)) return refused
-      return stores(patched(stored, { spec: { nodeName: request.node } }))
+      return bound(stored as Pod, request)
     case "delete":
-      return stores(deleted(stored, request.isForced === true))
+      return meets(stored, request.preconditions) ? stores(deleted(stored, request.isForced === true)) : refused
     default:
       throw new Error(
         `a request has the verb ${(request as Request).verb}; expected create, update, patch, bind or delete`

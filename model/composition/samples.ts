@@ -29,44 +29,55 @@ export const nodesIn = (zones: string, pods = 110): ReadonlyArray<Node> =>
     } as unknown as Node
   })
 
-const objectOf = <Sample>(apiVersion: string, kind: string, spec: object): Sample =>
-  ({ apiVersion, kind, metadata: metadataOf("web", "default"), spec, status: {} }) as Sample
+/** Selects the pods of the sample with this name. */
+export const selectorFor = (name: string): typeof selector => ({ matchLabels: { app: name } })
 
-const workloadOf = <Sample>(kind: string, spec: object, pod: PodFields): Sample => {
+const objectOf = <Sample>(apiVersion: string, kind: string, name: string, spec: object): Sample =>
+  ({ apiVersion, kind, metadata: metadataOf(name, "default"), spec, status: {} }) as Sample
+
+const workloadOf = <Sample>(kind: string, name: string, spec: object, pod: PodFields): Sample => {
+  const own = selectorFor(name)
   const podSpec = { containers: [{ name: "main", image: "web:1" }], ...pod }
-  const template = { metadata: { labels: selector.matchLabels }, spec: podSpec }
-  return objectOf(kind === "Job" ? "batch/v1" : "apps/v1", kind, { selector, template, ...spec })
+  const template = { metadata: { labels: own.matchLabels }, spec: podSpec }
+  return objectOf(kind === "Job" ? "batch/v1" : "apps/v1", kind, name, { selector: own, template, ...spec })
 }
 
-export const deploymentWith = (spec: object, pod: PodFields = {}): Deployment =>
-  defaultDeployment(workloadOf("Deployment", spec, pod))
+export const deploymentWith = (spec: object, pod: PodFields = {}, name = "web"): Deployment =>
+  defaultDeployment(workloadOf("Deployment", name, spec, pod))
 
-export const statefulSetWith = (spec: object, pod: PodFields = {}): StatefulSet =>
-  defaultStatefulSet(workloadOf("StatefulSet", spec, pod))
+export const statefulSetWith = (spec: object, pod: PodFields = {}, name = "web"): StatefulSet =>
+  defaultStatefulSet(workloadOf("StatefulSet", name, spec, pod))
 
-export const daemonSetWith = (spec: object, pod: PodFields = {}): DaemonSet =>
-  defaultDaemonSet(workloadOf("DaemonSet", spec, pod))
+export const daemonSetWith = (spec: object, pod: PodFields = {}, name = "web"): DaemonSet =>
+  defaultDaemonSet(workloadOf("DaemonSet", name, spec, pod))
 
-export const jobWith = (spec: object, pod: PodFields = {}): Job =>
-  withSelector(defaultJob(workloadOf("Job", spec, { restartPolicy: "Never", ...pod })))
+export const jobWith = (spec: object, pod: PodFields = {}, name = "web"): Job =>
+  withSelector(defaultJob(workloadOf("Job", name, spec, { restartPolicy: "Never", ...pod })))
 
-export const budgetWith = (spec: object): PodDisruptionBudget =>
-  newPodDisruptionBudget(objectOf("policy/v1", "PodDisruptionBudget", { selector, ...spec }))
+export const budgetWith = (spec: object, name = "web"): PodDisruptionBudget =>
+  newPodDisruptionBudget(objectOf("policy/v1", "PodDisruptionBudget", name, { selector: selectorFor(name), ...spec }))
 
-export const service: Service = objectOf("v1", "Service", {
-  type: "ClusterIP",
-  clusterIP: "10.96.0.10",
-  selector: selector.matchLabels,
-  ports: [{ port: 80, targetPort: 8080, protocol: "TCP" }]
-})
+export const serviceFor = (name: string): Service =>
+  objectOf("v1", "Service", name, {
+    type: "ClusterIP",
+    clusterIP: "10.96.0.10",
+    selector: selectorFor(name).matchLabels,
+    ports: [{ port: 80, targetPort: 8080, protocol: "TCP" }]
+  })
+
+export const service: Service = serviceFor("web")
 
 /** Constraints with a maxSkew of 1 that the scheduler must keep. */
-export const spreadOver = (topologyKeys: ReadonlyArray<string>, matchLabelKeys?: ReadonlyArray<string>): PodFields => ({
+export const spreadOver = (
+  topologyKeys: ReadonlyArray<string>,
+  matchLabelKeys?: ReadonlyArray<string>,
+  name = "web"
+): PodFields => ({
   topologySpreadConstraints: topologyKeys.map((topologyKey) => ({
     maxSkew: 1,
     topologyKey,
     whenUnsatisfiable: "DoNotSchedule",
-    labelSelector: selector,
+    labelSelector: selectorFor(name),
     ...(matchLabelKeys && { matchLabelKeys })
   }))
 })

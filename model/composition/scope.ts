@@ -63,7 +63,7 @@ export interface DecisionProperty extends Described {
 export type RuleProperty = StateProperty | LeadsToProperty | UpdateProperty | DecisionProperty
 
 export interface RuleBounds {
-  /** By how many commits each cache of a process may be behind (default: 0). Pods and Nodes count together. */
+  /** By how many commits each cache of a process may be behind (default: 0). */
   readonly lag?: Readonly<Partial<Record<Process, number>>>
   /** How often a process may crash and forget its own writes and its memory. */
   readonly crashes?: number
@@ -84,6 +84,8 @@ export interface RuleScope extends RuleBounds {
   /** The changes of one sequence happen in order. The sequences are independent. */
   readonly sequences: ReadonlyArray<ReadonlyArray<Changes>>
   readonly properties: ReadonlyArray<RuleProperty>
+  /** The controllers, by name, and the items of `sequences` that need not have a step in any state. */
+  readonly idle?: ReadonlyArray<string | Changes>
   /** Set by `withSymmetry`. */
   readonly symmetry?: { readonly parts: ReadonlySet<object>; readonly laterObjects: ReadonlyArray<Stored> } | undefined
 }
@@ -98,6 +100,7 @@ const partsOf = ({ movers, properties, sequences }: RuleScope): ReadonlyArray<ob
  * Declares that the scope's present movers, changes and properties treat all nodes and zones alike: none depends on a
  * name, stores a generated one, or changes a Node's metadata. The search then merges the states that differ only in
  * those names. A name that the scope's objects or `laterObjects` mention stays distinct.
+ * Deviates: In such a scope, a process's caches of pods, Nodes and PVCs lag together.
  */
 export const withSymmetry = (scope: RuleScope, laterObjects: ReadonlyArray<Stored> = []): RuleScope => ({
   ...scope,

@@ -19,6 +19,13 @@ export type Workload = Objects[WorkloadResource]
 export const currentOf = (objects: Observed, workload: Workload): Workload =>
   objects[resourceOfKind(workload.apiVersion, workload.kind) as WorkloadResource].named(keyOf(workload))!
 
+/** Like `currentOf`, but it names a workload that is missing. */
+export const requiredIn = (objects: Observed, workload: Workload): Workload => {
+  const current: Workload | undefined = currentOf(objects, workload)
+  if (current !== undefined) return current
+  throw new Error(`a property or a change is about the ${workload.kind} ${keyOf(workload)}, which does not exist`)
+}
+
 /** Selectors may overlap, as those of a Deployment and its canary do. A ReplicaSet's name shows its Deployment. */
 const isOwnedByOther = (pod: Pod, { kind, metadata }: Workload): boolean => {
   const owner = controllerOf(pod)
@@ -65,7 +72,7 @@ export const unavailableAllowed = (nodes: ReadonlyArray<Node>, workload: Workloa
 
 /** Says what the workload lacks. Undefined if it has exactly its pods, and all are ready and up to date. */
 export const shortfallOf = (objects: Observed, given: Workload): string | undefined => {
-  const workload = currentOf(objects, given)
+  const workload = requiredIn(objects, given)
   const pods = activePodsOf(objects, workload)
   const outdated = pods.filter((pod) => isOutdated(workload, pod)).length
   const ready = pods.filter(isReady).length

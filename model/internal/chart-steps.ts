@@ -1,4 +1,4 @@
-/** Takes the transitions of a user's statechart in the exhaustive search, and turns what they emit into requests. */
+/** Takes the transitions of a user's statechart, and checks what they emit. */
 import {
   type AnyEventObject,
   type AnyMachineSnapshot,
@@ -8,9 +8,8 @@ import {
   type StateValue,
   transition
 } from "xstate"
-import type { Observed, Sync } from "#model/composition/mover.ts"
-import type { Request } from "#model/composition/requests.ts"
-import { evictionOf } from "#model/controllers/disruption/steps.ts"
+import type { ChartOutcome, ChartRequest, ChartResponse, ChartStep } from "#model/composition/chart-step.ts"
+import { checkGuardResults, valueText } from "#model/internal/user-results.ts"
 import { equal } from "#model/objects/equality.ts"
 
 export interface ChartMemory {
@@ -30,10 +29,13 @@ const requestFields: Readonly<Record<string, ReadonlyArray<string>>> = {
   patch: ["target", "parts"],
   delete: ["target"],
   evict: ["target"],
-  bind: ["target", "node"]
+  bind: ["target", "node"],
+  get: ["target"],
+  list: ["of"]
 }
 
-const refused = { type: "refused" }
+/** By the type of a read: the event of its response. */
+const readResponses: Readonly<Record<string, string>> = { get: "got", list: "listed" }
 
 const isJson = (value: unknown): boolean => {
   if (typeof value !== "object" || value === null) return !["bigint", "function", "symbol"].includes(typeof value)
@@ -62,57 +64,80 @@ const emittedBy = (actions: ReadonlyArray<ExecutedAction>): ReadonlyArray<AnyEve
     throw new Error(`the action ${type} is not defined in setup, or is no assign, emit or immediate raise`)
   })
 
-/** An eviction that a PDB forbids has no request. */
-const requestsFor = (objects: Observed, { type, ...fields }: AnyEventObject): ReadonlyArray<Request> => {
+const requireEvent = (chart: AnyStateMachine, event: string): void => {
+  if (chart.events.some((type: string) => type === event || type.endsWith("*"))) return
+  throw new Error(`no state of its chart has the event "${event}"`)
+}
+
+const requestOf = (chart: AnyStateMachine, emitted: AnyEventObject): ChartRequest => {
+  const { type } = Object(emitted) as AnyEventObject
   const needed = requestFields[type]
   if (needed === undefined) {
     throw new Error(`it emits "${type}"; expected one of ${Object.keys(requestFields).join(", ")}`)
   }
-  const missing = needed.find((field) => fields[field] === undefined)
+  const missing = needed.find((field) => emitted[field] === undefined)
   if (missing !== undefined) throw new Error(`it emits "${type}" without the field ${missing}`)
-  if (fields["target"].metadata === undefined) throw new Error(`the target of "${type}" is no object with metadata`)
-  return type === "evict" ? evictionOf(objects, fields["target"]) : [{ ...fields, verb: type } as Request]
+  if (type in readResponses) requireEvent(chart, readResponses[type]!)
+  if (type === "list") return { type, of: emitted["of"].kind ?? emitted["of"] }
+  if (emitted["target"]?.metadata === undefined) {
+    throw new Error(`the target of "${type}" is no object with metadata`)
+  }
+  const unknown = Object.keys(emitted["preconditions"] ?? {}).find((key) => key !== "uid" && key !== "resourceVersion")
+  if (unknown !== undefined) throw new Error(`it has the precondition ${unknown}; expected uid or resourceVersion`)
+  if (emitted["preconditions"] !== undefined && type !== "delete" && type !== "evict") {
+    throw new Error(`it emits "${type}" with preconditions, which only delete and evict have`)
+  }
+  return emitted as ChartRequest
 }
 
-const valueText = (value: StateValue): string => (typeof value === "string" ? value : JSON.stringify(value))
+const stateText = (value: StateValue): string => (typeof value === "string" ? value : JSON.stringify(value))
 
-const described = (cause: string, before: ChartMemory, after: AnyMachineSnapshot): Pick<Sync, "memory" | "says"> => {
-  const move = equal(before.value, after.value) ? "" : ` (${valueText(before.value)} -> ${valueText(after.value)})`
+const described = (cause: string, before: ChartMemory, after: AnyMachineSnapshot): ChartOutcome => {
+  const move = equal(before.value, after.value) ? "" : ` (${stateText(before.value)} -> ${stateText(after.value)})`
   const memory = memoryOf(after)
   const context = equal(before.context, memory.context) ? "" : `; its context is ${JSON.stringify(memory.context)}`
   return { memory, says: cause + move + context }
 }
 
+const responseText = (request: ChartRequest, response: ChartResponse): string => {
+  if (response.type === "listed") return `whose live list has ${response.objects.length} objects`
+  if (response.type !== "got") return `whose ${request.type} is refused`
+  return `whose live read finds ${response.object?.metadata.name ?? "nothing"}`
+}
+
 export const initialMemoryOf = (chart: AnyStateMachine): ChartMemory => {
   refuseUnsupported(chart.root)
+  checkGuardResults(chart)
   const [snapshot, actions] = initialTransition(chart)
   if (emittedBy(actions).length > 0) throw new Error("its initial state emits a request, which only an event may cause")
   return memoryOf(snapshot)
 }
 
 /** The step for the event, if the chart takes it. `subject` is a name. */
-export const syncFor = (
+export const stepFor = (
   chart: AnyStateMachine,
   event: AnyEventObject,
-  { memory, objects, subject }: { readonly memory: ChartMemory; readonly objects: Observed; readonly subject: string }
-): Sync | undefined => {
-  if (!chart.events.some((type: string) => type === event.type || type.endsWith("*"))) {
-    throw new Error(`no state of its chart has the event "${event.type}"`)
-  }
+  { memory, subject }: { readonly memory: ChartMemory; readonly subject: string }
+): ChartStep | undefined => {
+  if (typeof event?.type !== "string") throw new Error(`its events gave ${valueText(event)}; expected { type, … }`)
+  requireEvent(chart, event.type)
   const before = chart.resolveState(memory)
   if (before.status === "done" || !before.can(event)) return undefined
-  const [after, actions] = transition(chart, before, event)
+  const [sent, actions] = transition(chart, before, event)
   const cause = `${event.type} for ${subject}`
-  const [emitted, second] = emittedBy(actions)
-  if (second !== undefined) {
+  const emitted = emittedBy(actions)
+  if (emitted.length > 1) {
     throw new Error(`the event "${event.type}" emits two requests; a crash can come between them, so use two events`)
   }
-  if (emitted === undefined) return { requests: [], ...described(cause, memory, after) }
-  const requests = requestsFor(objects, emitted)
-  const accepted = { requests, ...described(cause, memory, after) }
-  if (!after.can(refused)) return requests.length > 0 ? accepted : undefined
-  const [afterRefusal, reactions] = transition(chart, after, refused)
-  if (emittedBy(reactions).length > 0) throw new Error('the event "refused" emits a request; use a further event')
-  const ifRefused = described(`${cause}, whose ${emitted.type} is refused`, memory, afterRefusal)
-  return requests.length > 0 ? { ...accepted, ifRefused } : { requests, ...ifRefused }
+  const request = emitted.length === 0 ? undefined : requestOf(chart, emitted[0]!)
+  const after = (response: ChartResponse): ChartOutcome | undefined => {
+    if (request === undefined || response.type === "accepted") return described(cause, memory, sent)
+    if (!sent.can(response)) return undefined
+    const [answered, reactions] = transition(chart, sent, response)
+    if (emittedBy(reactions).length > 0) {
+      throw new Error(`the event "${response.type}" emits a request; use a further event`)
+    }
+    return described(`${cause}, ${responseText(request, response)}`, memory, answered)
+  }
+  return { event: event.type, request, after }
 }

@@ -18,11 +18,14 @@ export const referenceTo = ({ apiVersion, kind, metadata: { name, uid } }: ApiOb
   blockOwnerDeletion: true
 })
 
+/** In a simulated run, the hash that the simulator's controllers give a template is in this field of it. */
+export const givenHash = Symbol.for("plimsoll.templateHash")
+
 const hashes = new WeakMap<PodTemplate, string>()
 
 /** Stands for the controllers' hashes of a template. It is FNV-1a. */
 export const hashOf = (template: PodTemplate): string => {
-  const known = hashes.get(template)
+  const known: string | undefined = hashes.get(template) ?? Reflect.get(template, givenHash)
   if (known !== undefined) return known
   let sum = 0x811c9dc5
   for (const character of JSON.stringify(template)) sum = Math.imul(sum ^ character.codePointAt(0)!, 0x01000193)

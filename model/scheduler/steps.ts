@@ -4,6 +4,7 @@
  */
 import type { Caches } from "#model/caches.ts"
 import { type Mover, moverOf, type Observed } from "#model/composition/mover.ts"
+import { topologyLabelsOf } from "#model/composition/requests.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { specification } from "#model/scheduler/decision.ts"
 import { ideal } from "#model/scheduler/cycle.ts"
@@ -65,6 +66,7 @@ export const schedulerMover = (spreadsByDefault: boolean): Mover =>
     choices: (write) => [{ ...write, type: "node.preferred" }],
     requests: ({ caches, pod }, write) => {
       const { node } = write as Binding
-      return [...provisioning(caches, pod, node), { verb: "bind", target: pod, node }]
+      const labels = topologyLabelsOf(caches.nodes.named(node))
+      return [...provisioning(caches, pod, node), { verb: "bind", target: pod, node, labels }]
     }
   })

@@ -15,6 +15,7 @@ import { searchRuleScope } from "#properties/harness/model-check/rule-scopes.ts"
 import { checkedRuleScope } from "#properties/harness/model-check/user-scope.ts"
 
 const descheduler = await import(packageFile("examples/scope/descheduler.ts"))
+const claims = await import(packageFile("examples/scope/claim-protection.ts"))
 const operator = await import(packageFile("examples/scope/operator.ts"))
 
 const outcomeOf = (given) => {
@@ -30,6 +31,8 @@ it.each([
   ["the broken operator without lag", { ...operator.broken, lag: {} }, /^held/],
   ["the waiting operator", operator.waiting, /^gets-pod[^]*the caches of pods catch up/],
   ["the fixed operator", operator.fixed, /^held/],
+  ["the claim protection from a cache", claims.broken, /^claim-kept[^]*from a stale cache of pods/],
+  ["the claim protection with a live read", claims.fixed, /^held/],
   ["the broken descheduler", descheduler.broken, /^evictions-end, loop of [1-9]/],
   ["the fixed descheduler", descheduler.fixed, /^held/]
 ])("%s", (_, scope, outcome) => {
@@ -103,6 +106,35 @@ it("a PDB refuses a controller's eviction", () => {
   }
   expect(outcomeWith(1)).toBe("held")
   expect(outcomeWith(0)).toMatch(/is terminating$/)
+})
+
+describe("a namesake", () => {
+  const recreate = [
+    () => [{ says: "delete", requests: [{ verb: "delete", target: counter("a") }] }],
+    () => [{ says: "create", requests: [{ verb: "create", target: counter("a", { status: { value: 1 } }) }] }]
+  ]
+  const kept = { id: "kept", kind: "stays", applies: ({ done }) => done[0] === 2 }
+  const problem = ({ objects }) => (valueOf(objects, "a") === undefined ? "it is gone" : undefined)
+  const outcomeWith = (preconditionsOf) => {
+    const requestOf = (_, target) =>
+      target.status.value === 0 && { type: "delete", target, preconditions: preconditionsOf(target.metadata) }
+    const properties = [{ ...kept, problem }]
+    const movers = [sending(requestOf)]
+    return outcomeOf({ objects: [counter("a")], movers, sequences: [recreate], lag: { mine: 2 }, properties })
+  }
+
+  it("is deleted from a stale cache, unless a precondition protects it", () => {
+    expect(outcomeWith(() => undefined)).toMatch(/^kept[^]*stale cache/)
+    expect(outcomeWith(({ uid }) => ({ uid }))).toBe("held")
+    expect(outcomeWith(({ resourceVersion }) => ({ resourceVersion }))).toBe("held")
+  })
+
+  it("leaves the states finite", () => {
+    const requestOf = (objects, { metadata }) =>
+      metadata.name === "a" && { type: valueOf(objects, "b") === undefined ? "create" : "delete", target: counter("b") }
+    const scope = { objects: [counter("a")], movers: [sending(requestOf)], lag: { mine: 2 } }
+    expect(outcomeOf({ ...scope, properties: [never(() => false)] })).toBe("held")
+  })
 })
 
 describe("liveness", () => {
@@ -188,6 +220,10 @@ it.each([
   ["plain JSON", increment, { on: { sync: { actions: assign({ seen: () => new Set() }) } } }],
   ['it emits "apply"', (_, target) => ({ type: "apply", target })],
   ["without the field parts", (_, target) => ({ type: "patch", target })],
+  ['no state of its chart has the event "listed"', () => ({ type: "list", of: counters })],
+  ["writes a resourceVersion", (_, target) => setting(target, target.metadata.resourceVersion)],
+  ["has the precondition name", (_, target) => ({ type: "delete", target, preconditions: { name: "a" } })],
+  ["returned an array", increment, { on: { sync: { guard: () => [], actions: send } } }],
   ["read only property", (_, target) => target.status.value++],
   ['no resource "counters"', (objects) => objects.counters.all()]
 ])("a mistake is named: %s", (message, requestOf, chart = undefined) => {

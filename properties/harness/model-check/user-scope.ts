@@ -6,6 +6,7 @@ import { processes } from "#model/composition/mover.ts"
 import type { RuleProperty, RuleScope } from "#model/composition/scope.ts"
 import { isCustomKind, type Stored } from "#model/composition/requests.ts"
 import { isResource, keyOf } from "#model/kinds.ts"
+import { isNamed } from "#properties/harness/model-check/step-counts.ts"
 
 const scopeKeys = "name says components channels ticks_ms faults labels always sometimes leadsTo".split(" ")
 const componentKeys = "chart limits actor entity begins does instants horizon_ms canonical within urgent".split(" ")
@@ -49,7 +50,7 @@ const problemsOf = (scope: Scope): ReadonlyArray<string> => {
   return problems
 }
 
-const ruleScopeKeys = "name says objects movers sequences properties lag crashes hasStaleRelist without".split(" ")
+const ruleScopeKeys = "name says objects movers sequences properties lag crashes hasStaleRelist without idle".split(" ")
 const propertyKeys = "id says kind applies problem from to isWarning".split(" ")
 const propertyKinds = "always stays eventually leadsTo update decision".split(" ")
 
@@ -98,6 +99,20 @@ function* problemsOfObjects({ objects }: RuleScope): Generator<string> {
   const named = objects.filter((object) => hasName(object) && !("generateName" in object.metadata))
   const names = named.map((object) => `${object.kind} ${keyOf(object)}`)
   for (const name of repeatedIn(names)) yield `${name} occurs twice among its objects`
+  if (repeatedIn(names).size > 0) return
+  const identified = named.filter((object) => object.metadata.uid !== undefined)
+  const uids = identified.map((object) => `${object.kind} ${keyOf(object).replace(/[^/]*$/, object.metadata.uid)}`)
+  for (const uid of repeatedIn(uids)) {
+    yield `two of its objects are copies of the ${uid}, with one uid; give a sample its name as the last argument`
+  }
+}
+
+function* problemsOfIdle({ idle = [], movers, sequences }: RuleScope): Generator<string> {
+  if (!Array.isArray(idle)) return yield "idle is no array"
+  for (const [index, entry] of idle.entries()) {
+    if (movers.some((mover) => isNamed(Object(mover), entry)) || sequences.flat().includes(entry)) continue
+    yield `idle[${index}] is neither the name of one of its controllers nor an item of its sequences`
+  }
 }
 
 function* problemsOfRules(scope: RuleScope): Generator<string> {
@@ -121,6 +136,7 @@ function* problemsOfRules(scope: RuleScope): Generator<string> {
   yield* problemsOfBounds(scope)
   yield* problemsOfMovers(scope)
   yield* problemsOfObjects(scope)
+  yield* problemsOfIdle(scope)
 }
 
 const refuse = (problems: Iterable<string>, name: string, file: string): void => {

@@ -3,6 +3,7 @@
  * as soon as it is reached, and a loop on the graph of the states visited so far.
  */
 import { getHeapStatistics } from "node:v8"
+import type { Mover } from "#model/composition/mover.ts"
 import type { RuleProperty } from "#model/composition/scope.ts"
 import { type Sliced, unlessAborted } from "#properties/harness/engine/processes/slices.ts"
 import { Duties, type Fairness, noDuty } from "#properties/harness/engine/search/composition/fairness.ts"
@@ -27,9 +28,16 @@ export interface RuleVerdict {
   readonly violation: RuleViolation | undefined
 }
 
+/** How many of the transitions each mover has, and each item of each sequence. */
+export interface StepCounts {
+  readonly movers: ReadonlyArray<number>
+  readonly changes: ReadonlyArray<ReadonlyArray<number>>
+}
+
 export interface RuleResult {
   readonly states: number
   readonly transitions: number
+  readonly steps: StepCounts
   /** Why the search ended. The cap is `states_max`, or the size of the heap. */
   readonly end: "complete" | "violation" | "cap" | "signal"
   readonly verdicts: ReadonlyArray<RuleVerdict>
@@ -64,6 +72,8 @@ export class Checker {
   readonly #parents: Array<number> = []
   readonly #numbers = new Map<string, number>()
   readonly #graph = new GraphBuilder()
+  readonly #moverSteps = new Map<Mover, number>()
+  readonly #changeSteps: ReadonlyArray<Array<number>>
   #visited = 0
   #transitions = 0
   #isViolated = false
@@ -72,6 +82,7 @@ export class Checker {
     this.#model = model
     this.#duties = new Duties(model, fairness)
     this.#monitors = model.scope.properties.map((property) => monitorOf(model, property))
+    this.#changeSteps = model.scope.sequences.map((sequence) => sequence.map(() => 0))
     this.#numberOf(model.initial, 0)
   }
 
@@ -98,6 +109,7 @@ export class Checker {
     const state = this.#states[number]!
     const steps = this.#model.stepsFrom(state)
     this.#addEdges(number, steps)
+    this.#count(state, steps)
     for (const monitor of this.#monitors) {
       if (!this.#isOpen(monitor)) continue
       const failure = monitor.visit(state, steps)
@@ -105,6 +117,13 @@ export class Checker {
       const { isWrong, problem, to } = failure
       const states = [...this.#statesTo(number), ...(to === undefined ? [] : [to])]
       this.#violate(monitor, { problem, path: pathThrough(this.#model, states, isWrong), loop: 0 })
+    }
+  }
+
+  #count({ done }: State, steps: ReadonlyArray<Step>): void {
+    for (const { action } of steps) {
+      if (action.type === "sync") this.#moverSteps.set(action.mover, (this.#moverSteps.get(action.mover) ?? 0) + 1)
+      if (action.type === "change") this.#changeSteps[action.sequence]![done[action.sequence]!]!++
     }
   }
 
@@ -173,6 +192,8 @@ export class Checker {
       const { premises, property } = monitor
       return { property, premises, violation: this.#violations.get(monitor) }
     })
-    return { states: this.#states.length, transitions: this.#transitions, end, verdicts }
+    const movers = this.#model.scope.movers.map((mover) => this.#moverSteps.get(mover) ?? 0)
+    const steps = { movers, changes: this.#changeSteps }
+    return { states: this.#states.length, transitions: this.#transitions, steps, end, verdicts }
   }
 }

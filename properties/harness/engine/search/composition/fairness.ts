@@ -6,7 +6,7 @@ import { keyOf } from "#model/kinds.ts"
 import { asStored, isAnonymous } from "#properties/harness/engine/search/composition/anonymity.ts"
 import type { Action, RuleModel, Step } from "#properties/harness/engine/search/composition/model.ts"
 import { memo } from "#properties/harness/engine/search/composition/pool.ts"
-import { resourceOf, tableOf } from "#properties/harness/engine/search/composition/reads.ts"
+import { resourceOf } from "#properties/harness/engine/search/composition/reads.ts"
 import { isStale } from "#properties/harness/engine/search/composition/views.ts"
 
 /**
@@ -55,6 +55,7 @@ export class Duties {
 
   /** The lag has a bound, so commits also make the caches of their table advance. */
   #advancedBy({ commits }: Step): ReadonlyArray<number> {
+    const { tableOf } = this.#model.tables
     return commits.map(({ after, before }) => this.#numberOf(tableOf(resourceOf((before ?? after)!))))
   }
 

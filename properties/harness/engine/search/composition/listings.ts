@@ -1,6 +1,7 @@
 /** Lists the objects of one resource in one column of a table. Equal listings are one object. */
 import type { Mover, Unobserved } from "#model/composition/mover.ts"
 import type { Stored } from "#model/composition/requests.ts"
+import { withVersion } from "#model/internal/resource-versions.ts"
 import { asViewed } from "#properties/harness/engine/search/composition/anonymity.ts"
 import type { Memoization } from "#properties/harness/engine/search/composition/memoization.ts"
 import { absent, keyOfNumbers, memo, type Pool } from "#properties/harness/engine/search/composition/pool.ts"
@@ -22,6 +23,9 @@ interface Columns {
 
 const emptyReading: Reading = { listing: { objects: [], unobserved: [] }, rows: [], subjects: [] }
 
+export const writesAfter = ({ cells }: Row, column: number): number =>
+  cells.filter((cell, at) => at > column && cell !== cells[at - 1]).length
+
 const byName = (a: Row, b: Row): number => (a.name === b.name ? 0 : a.name! < b.name! ? -1 : 1)
 
 export class Listings {
@@ -29,6 +33,7 @@ export class Listings {
   readonly viewedNames = new Set<string>()
   readonly #listings = new Map<string, Listing>([["", emptyReading.listing]])
   readonly #viewed: (position: number, version: number) => Stored | undefined
+  readonly #versioned: (age: number, object: Stored) => Stored
 
   constructor(pool: Pool, memoization: Memoization) {
     this.#viewed = memoization.byArguments((position: number, version: number) => {
@@ -37,6 +42,19 @@ export class Listings {
       if (viewed !== object) this.viewedNames.add(viewed!.metadata.name)
       return viewed
     })
+    this.#versioned = memoization.byArguments((age: number, object: Stored) => pool.shared(withVersion(object, age)))
+  }
+
+  /** As a user's controller reads them: with resourceVersions. No object is anonymous in its scope. */
+  readVersioned(columns: Columns, column: number, resource: string): Reading {
+    const { listing: plain, rows } = this.read(columns, column, resource)
+    const ages = rows.map((row) => writesAfter(row, column))
+    const key = `versions ${keyOfNumbers([...rows.map(({ cells }) => cells[column]!), ...ages])}`
+    const listing = memo(this.#listings, key, () => ({
+      objects: plain.objects.map((object, index) => this.#versioned(ages[index]!, object)),
+      unobserved: []
+    }))
+    return { listing, rows, subjects: listing.objects }
   }
 
   read({ authors, rows: all }: Columns, column: number, resource: string): Reading {

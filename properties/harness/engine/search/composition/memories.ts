@@ -1,9 +1,10 @@
 /** What the movers remember of their subjects. A memory ends with its process, or when no cache shows its subject. */
 import type { Mover, Process } from "#model/composition/mover.ts"
 import type { Stored } from "#model/composition/requests.ts"
+import { aged } from "#model/internal/resource-versions.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { Pool } from "#properties/harness/engine/search/composition/pool.ts"
-import { type Store, versionsIn } from "#properties/harness/engine/search/composition/tables.ts"
+import { type Commit, type Store, versionsIn } from "#properties/harness/engine/search/composition/tables.ts"
 
 interface Memory {
   readonly process: Process | undefined
@@ -14,7 +15,7 @@ interface Memory {
 /** By mover and subject. A mover's initial memory has no entry. */
 export type Memories = Readonly<Record<string, Memory>>
 
-const subjectKey = (subject: Stored): string => `${subject.kind} ${keyOf(subject)}`
+const subjectKey = (subject: Stored): string => `${subject.kind} ${keyOf(subject)} ${subject.metadata.uid}`
 const entryKey = (mover: Mover, subject: Stored): string => `${mover.name}: ${subjectKey(subject)}`
 
 const filtered = (memories: Memories, isKept: (memory: Memory) => boolean): Memories =>
@@ -33,6 +34,10 @@ export const stored = (pool: Pool, memories: Memories, mover: Mover, subject: St
 
 export const withoutProcess = (memories: Memories, crashed: Process): Memories =>
   filtered(memories, ({ process }) => process !== crashed)
+
+/** The resourceVersions that the memories have of the written object become older. */
+export const afterCommit = (memories: Memories, { before }: Commit, age_max: number): Memories =>
+  before === undefined ? memories : aged(memories, before, age_max)
 
 export const ofExistingSubjects = (pool: Pool, memories: Memories, store: Store): Memories => {
   if (Object.keys(memories).length === 0) return memories

@@ -5,12 +5,18 @@
 import type { Mover, Observed, Process, Sync } from "#model/composition/mover.ts"
 import type { Request, Stored } from "#model/composition/requests.ts"
 import type { Change, Moment, RuleScope } from "#model/composition/scope.ts"
+import { valueText, wrongResult } from "#model/internal/user-results.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
-import { withGeneratedNames } from "#properties/harness/engine/search/composition/generated-names.ts"
+import {
+  type UsedNames,
+  usedAfter,
+  withGeneratedNames,
+  withNewUids
+} from "#properties/harness/engine/search/composition/generated-names.ts"
 import type { Memoization } from "#properties/harness/engine/search/composition/memoization.ts"
 import * as memory from "#properties/harness/engine/search/composition/memories.ts"
 import { keyOfNumbers, type Pool } from "#properties/harness/engine/search/composition/pool.ts"
-import { type Read, resourceOf, tableOf } from "#properties/harness/engine/search/composition/reads.ts"
+import { type Read, resourceOf } from "#properties/harness/engine/search/composition/reads.ts"
 import type { Rows } from "#properties/harness/engine/search/composition/rows.ts"
 import type { Symmetry } from "#properties/harness/engine/search/composition/symmetry.ts"
 import { type Behind, type Commit, type Store, Tables } from "#properties/harness/engine/search/composition/tables.ts"
@@ -20,6 +26,8 @@ export interface State {
   /** The stored objects, and the earlier versions that a cache may still show. */
   readonly store: Store
   readonly memories: memory.Memories
+  /** It stays empty without a user's controller. */
+  readonly used: UsedNames
   /** For each sequence of changes, how many have been made. */
   readonly done: ReadonlyArray<number>
   readonly crashes: number
@@ -64,7 +72,26 @@ export interface ModelOptions {
 
 export type OfState<Result> = (state: State, isQuiescent: boolean) => Result
 
+interface Sent {
+  readonly store: Store
+  readonly commits: ReadonlyArray<Commit>
+}
+
 const noRequests: ReadonlyArray<Request> = []
+
+/** The changes that may come next in a sequence. Throws a TypeError if the user's function returns something else. */
+export const changesOf = ({ sequences }: RuleScope, sequence: number, moment: Moment): ReadonlyArray<Change> => {
+  const position = moment.done[sequence]!
+  const item = sequences[sequence]![position]
+  const changes: ReadonlyArray<Change> = item === undefined ? [] : item(moment)
+  const source = `sequences[${sequence}][${position}]`
+  if (!Array.isArray(changes)) throw wrongResult(source, changes, "an array of changes")
+  for (const change of changes) {
+    if (Array.isArray(change?.requests)) continue
+    throw new TypeError(`${source} returned ${valueText(change)} as a change; expected { says, requests: […] }`)
+  }
+  return changes
+}
 
 export class RuleModel {
   readonly scope: RuleScope
@@ -74,6 +101,8 @@ export class RuleModel {
   readonly #pool: Pool
   readonly #decide: (read: Read, mover: Mover, remembered: object | undefined, subject: Stored) => ReadonlyArray<Sync>
   readonly #changesIn: OfState<ReadonlyArray<Action>>
+  readonly #hasDesign: boolean
+  readonly #aged: (commit: Commit, memories: memory.Memories) => memory.Memories
   readonly #byTable: (requests: ReadonlyArray<Request>) => ReadonlyMap<string, ReadonlyArray<Request>>
 
   constructor(scope: RuleScope, options: ModelOptions) {
@@ -83,11 +112,17 @@ export class RuleModel {
     this.options = options
     this.tables = new Tables(scope, options)
     this.#pool = pool
+    this.#hasDesign = scope.movers.some(({ chartSteps }) => chartSteps !== undefined)
+    const age_max = 1 + Math.max(0, ...Object.values(scope.lag ?? {}).map((commits) => commits ?? 0))
+    this.#aged = memoization.byArguments((commit: Commit, memories: memory.Memories) =>
+      pool.shared(memory.afterCommit(memories, commit, age_max))
+    )
     const creations = scope.objects.map((target): Request => ({ verb: "create", target }))
     const named = options.isAnonymous ? creations : withGeneratedNames(pool, { store: [], memories: {} }, creations)
     this.initial = {
       store: this.tables.storeOf(named.map(({ target }) => target)),
       memories: pool.shared({}),
+      used: usedAfter(pool, pool.shared({}), this.#hasDesign ? creations : noRequests),
       done: pool.shared(scope.sequences.map(() => 0)),
       crashes: 0
     }
@@ -95,13 +130,13 @@ export class RuleModel {
       Array.from(mover.syncs(objects, subject as never, remembered), (sync) => pool.shared(sync))
     )
     this.#changesIn = this.ofState((moment) =>
-      scope.sequences.flatMap((all, sequence) => {
-        const changes = all[moment.done[sequence]!]?.(moment) ?? []
+      scope.sequences.flatMap((_, sequence) => {
+        const changes = changesOf(scope, sequence, moment)
         return changes.map((change): Action => ({ type: "change", sequence, change: pool.shared(change) }))
       })
     )
     this.#byTable = memoization.byArguments((requests: ReadonlyArray<Request>) =>
-      groupBy(requests, ({ target }) => tableOf(resourceOf(target)))
+      groupBy(requests, ({ target }) => this.tables.tableOf(resourceOf(target)))
     )
   }
 
@@ -116,6 +151,10 @@ export class RuleModel {
     return syncs.concat(this.#stepsOf(state, others))
   }
 
+  isQuiescent(state: State): boolean {
+    return this.#syncsIn(state).every((action) => this.next(state, action) === undefined)
+  }
+
   /** Undefined if the action is refused, or changes nothing. */
   next(state: State, action: Action): Step | undefined {
     switch (action.type) {
@@ -125,7 +164,11 @@ export class RuleModel {
         const sent = this.#send(state, action.change.requests)
         if (sent === undefined || sent.commits.length === 0) return undefined
         const done = this.#pool.shared(state.done.with(action.sequence, state.done[action.sequence]! + 1))
-        return { action, to: this.#withStore({ ...state, done }, sent.store), commits: sent.commits }
+        return {
+          action,
+          to: this.#afterWrites({ ...state, done }, action.change.requests, sent),
+          commits: sent.commits
+        }
       }
       case "crash": {
         const store = this.tables.restarted(state.store, action.process)
@@ -139,8 +182,9 @@ export class RuleModel {
   }
 
   /** Two states have the same fingerprint only if they are equal. */
-  fingerprint({ crashes, done, memories, store }: State): string {
+  fingerprint({ crashes, done, memories, store, used }: State): string {
     const numbers = [crashes, this.#pool.idOf(done), this.#pool.idOf(memories)]
+    if (this.#hasDesign) numbers.push(this.#pool.idOf(used))
     for (const table of store) numbers.push(table.id)
     return keyOfNumbers(numbers)
   }
@@ -189,21 +233,25 @@ export class RuleModel {
       remembered === undefined ? state.memories : memory.stored(this.#pool, state.memories, mover, subject, remembered)
     const commits = sent?.commits ?? []
     if (commits.length === 0 && memories === state.memories) return undefined
-    const { store } = sent ?? this.#send(state, noRequests, action)!
-    return { action, to: this.#withStore({ ...state, memories }, store), commits, isRefused }
+    const requests = isRefused ? noRequests : sync.requests
+    const to = this.#afterWrites({ ...state, memories }, requests, sent ?? this.#send(state, requests, action)!)
+    return { action, to, commits, isRefused }
+  }
+
+  #afterWrites(state: State, requests: ReadonlyArray<Request>, { commits, store }: Sent): State {
+    if (!this.#hasDesign) return this.#withStore(state, store)
+    const memories = commits.reduce((all, commit) => this.#aged(commit, all), state.memories)
+    return this.#withStore({ ...state, memories, used: usedAfter(this.#pool, state.used, requests) }, store)
   }
 
   /** Undefined if the API server refuses one of the requests. */
-  #send(
-    state: State,
-    given: ReadonlyArray<Request>,
-    sender?: SyncAction
-  ): { readonly store: Store; readonly commits: ReadonlyArray<Commit> } | undefined {
-    const requests = this.options.isAnonymous ? given : withGeneratedNames(this.#pool, state, given)
+  #send(state: State, given: ReadonlyArray<Request>, sender?: SyncAction): Sent | undefined {
+    const renewed = this.#hasDesign ? withNewUids(this.#pool, state, given) : given
+    const requests = this.options.isAnonymous ? renewed : withGeneratedNames(this.#pool, state, renewed)
     return this.tables.send(state.store, this.#byTable(requests), sender?.mover, sender?.behind)
   }
 
-  #withStore({ crashes, done, memories }: State, store: Store): State {
-    return { store, memories: memory.ofExistingSubjects(this.#pool, memories, store), done, crashes }
+  #withStore({ crashes, done, memories, used }: State, store: Store): State {
+    return { store, memories: memory.ofExistingSubjects(this.#pool, memories, store), used, done, crashes }
   }
 }

@@ -3,6 +3,13 @@ import type { Judgement } from "#model/composition/mover.ts"
 import type { LeadsToProperty, RuleProperty, StateProperty, UpdateProperty } from "#model/composition/scope.ts"
 import { isWaiting } from "#model/scheduler/view.ts"
 import type { OfState, RuleModel, State, Step } from "#properties/harness/engine/search/composition/model.ts"
+import {
+  appliesFrom,
+  holdsAt,
+  problemFrom,
+  type Standing,
+  standingAt
+} from "#properties/harness/engine/search/composition/standing.ts"
 import type { Commit } from "#properties/harness/engine/search/composition/tables.ts"
 
 /** The bits of a state's mark in the graph. */
@@ -27,18 +34,11 @@ export interface Monitor {
 
 const hasNoSync = (steps: ReadonlyArray<Step>): boolean => steps[0]?.action.type !== "sync"
 
-const standingIn = (model: RuleModel, { applies, problem }: StateProperty): OfState<"unconcerned" | "met" | "unmet"> =>
-  model.ofState((moment) => {
-    if (applies !== undefined && !applies(moment)) return "unconcerned"
-    return problem(moment) === undefined ? "met" : "unmet"
-  })
+const standingIn = (model: RuleModel, property: StateProperty): OfState<Standing> =>
+  model.ofState((moment) => standingAt(property, moment))
 
-const problemIn = (model: RuleModel, { id, problem }: StateProperty): OfState<string> =>
-  model.ofState((moment) => {
-    const found = problem(moment)
-    if (typeof found === "string") return found
-    throw new TypeError(`the function problem of ${id} returned ${String(found)}; expected a string or undefined`)
-  })
+const problemIn = (model: RuleModel, { problem }: StateProperty): OfState<string> =>
+  model.ofState((moment) => problem(moment)!)
 
 const stateMonitor = (model: RuleModel, property: StateProperty): Monitor => {
   const standingOf = standingIn(model, property)
@@ -62,20 +62,39 @@ const stateMonitor = (model: RuleModel, property: StateProperty): Monitor => {
 
 const staysMonitor = (model: RuleModel, property: StateProperty): Monitor => {
   const standingOf = standingIn(model, property)
+  // Finding the steps of a state is slow, and few properties ask whether it has any.
+  const asksForQuiescence = model.ofState(({ done, objects }) => {
+    let hasAsked = false
+    standingAt(property, {
+      objects,
+      done,
+      get isQuiescent() {
+        hasAsked = true
+        return false
+      }
+    })
+    return hasAsked
+  })
+  const isUnmet = (state: State): boolean => {
+    const isQuiescent = asksForQuiescence(state, false) && model.isQuiescent(state)
+    return standingOf(state, isQuiescent) === "unmet"
+  }
   return {
     property,
     premises: 0,
     visit(state, steps) {
       if (standingOf(state, hasNoSync(steps)) !== "met") return undefined
       this.premises++
-      const wrong = steps.find(({ to }) => standingOf(to, false) === "unmet")
-      return wrong && { problem: problemIn(model, property)(wrong.to, false), to: wrong.to }
+      const wrong = steps.find(({ to }) => isUnmet(to))
+      return wrong && { problem: problemIn(model, property)(wrong.to, model.isQuiescent(wrong.to)), to: wrong.to }
     }
   }
 }
 
 const leadsToMonitor = (model: RuleModel, property: LeadsToProperty): Monitor => {
-  const markOf = model.ofState((moment) => (property.from(moment) ? premise : 0) | (property.to(moment) ? goal : 0))
+  const markOf = model.ofState(
+    (moment) => (holdsAt(property, "from", moment) ? premise : 0) | (holdsAt(property, "to", moment) ? goal : 0)
+  )
   const marks: Array<number> = []
   const problem = model.ofState(({ isQuiescent, objects }) => {
     if (!isQuiescent) return "the last steps repeat for ever, and the goal is not reached"
@@ -118,7 +137,9 @@ const stepMonitor = (property: RuleProperty, casesOf: (step: Step) => ReadonlyAr
 const updateMonitor = (model: RuleModel, property: UpdateProperty): Monitor => {
   const { applies, id, problem } = property
   const casesOf = model.options.memoization.byArguments(({ after, before }: Commit) =>
-    before && after && applies(before) ? [{ property: id, problem: problem(after) }] : []
+    before && after && appliesFrom(id, applies(before))
+      ? [{ property: id, problem: problemFrom(id, problem(after)) }]
+      : []
   )
   return stepMonitor(property, ({ commits }) => commits.flatMap((commit) => casesOf(commit)))
 }

@@ -1,5 +1,5 @@
 /** Turns a sequence of the search's states into a path in which each node and each object keeps one name. */
-import type { Mover, Process } from "#model/composition/mover.ts"
+import type { Mover, Process, Sync } from "#model/composition/mover.ts"
 import type { Stored } from "#model/composition/requests.ts"
 import type { Change } from "#model/composition/scope.ts"
 import { controllerOf } from "#model/controller.ts"
@@ -22,6 +22,13 @@ export interface PathStep {
   readonly caughtUp?: string | undefined
   /** The mover's own description of the step. */
   readonly says?: string | undefined
+  /** For a mover's step. */
+  readonly subject?: Stored
+  readonly sync?: Sync
+  readonly isRefused?: boolean | undefined
+  /** For a change: the number of its sequence, and whether no mover had a step before it. */
+  readonly sequence?: number
+  readonly wasQuiescent?: boolean
   readonly commits: ReadonlyArray<LabelledCommit>
   readonly behind: Behind
 }
@@ -56,11 +63,11 @@ class Labeller {
 const causeOf = ({ action, isRefused }: Step): Omit<PathStep, "commits"> => {
   switch (action.type) {
     case "sync": {
-      const { behind, mover, sync } = action
-      return { mover, behind, says: (isRefused ? sync.ifRefused! : sync).says }
+      const { behind, mover, subject, sync } = action
+      return { mover, behind, subject, sync, isRefused, says: (isRefused ? sync.ifRefused! : sync).says }
     }
     case "change":
-      return { change: action.change, behind: [] }
+      return { change: action.change, sequence: action.sequence, behind: [] }
     case "crash":
       return { crashed: action.process, behind: [] }
     case "catch-up":
@@ -93,7 +100,11 @@ export const pathThrough = (
     if (step === undefined)
       throw new Error(`step ${index + 1} of a path has no counterpart without the symmetry of nodes`)
     const commits = step.commits.map(options.isAnonymous ? (commit) => labeller.labelled(commit) : withOwnName)
-    path.push({ ...causeOf(step), commits })
+    path.push({
+      ...causeOf(step),
+      commits,
+      ...(step.action.type === "change" && { wasQuiescent: exact.isQuiescent(state) })
+    })
     state = step.to
   }
   return path

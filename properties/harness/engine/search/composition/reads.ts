@@ -14,10 +14,10 @@ export interface Listing {
 
 export type Read = (resource: string) => Listing
 
-/** The objects that belong to a node share a table. Every other resource has its own. */
 export const placementTable = "pods"
 
-export const tableOf = (resource: string): string =>
+/** In a symmetric scope, the objects that belong to a node share a table. Every other resource has its own. */
+export const symmetricTableOf = (resource: string): string =>
   resource === "nodes" || resource === "machines" || resource === "persistentvolumeclaims" ? placementTable : resource
 
 const hint = "declare a custom one with customResource of plimsoll/model/composition/design.ts"

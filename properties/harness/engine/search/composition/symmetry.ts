@@ -4,7 +4,7 @@
  * with the same kinds of nodes. Sorting the nodes of each zone, and then the zones, by what they hold is exact.
  * The reduction is valid only for a scope that `isSymmetric`.
  */
-import { patched, type Stored } from "#model/composition/requests.ts"
+import { patched, type Stored, topologyLabelsOf } from "#model/composition/requests.ts"
 import { hostnameLabel } from "#model/composition/samples.ts"
 import { pinnedTo } from "#model/controllers/daemon-set/steps.ts"
 import { targetOf } from "#model/controllers/daemon-set/view.ts"
@@ -40,7 +40,10 @@ const movedTo = (object: Stored, node: Node): Stored => {
     return patched(object, { metadata: { annotations: { [selectedNode]: name } } })
   if (object.kind !== "Pod") return patched(object, { metadata: { name, uid } })
   const pod = isOfDaemonSet(object) ? pinnedTo(object, name) : object
-  return pod.spec.nodeName === undefined ? pod : patched(pod, { spec: { nodeName: name } })
+  if (pod.spec.nodeName === undefined) return pod
+  const copied = topologyLabelsOf(node)
+  const metadata = copied === undefined ? {} : { labels: { ...pod.metadata.labels, ...copied } }
+  return patched(pod, { metadata, spec: { nodeName: name } })
 }
 
 /** For each kind of zone, its zones. */

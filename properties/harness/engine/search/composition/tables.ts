@@ -13,10 +13,10 @@ import {
   refuseKeptNames,
   withStoredNames
 } from "#properties/harness/engine/search/composition/anonymity.ts"
-import { Listings, type Reading } from "#properties/harness/engine/search/composition/listings.ts"
+import { Listings, type Reading, writesAfter } from "#properties/harness/engine/search/composition/listings.ts"
 import type { Memoization } from "#properties/harness/engine/search/composition/memoization.ts"
 import { absent, keyOfNumbers, memo, type Pool } from "#properties/harness/engine/search/composition/pool.ts"
-import { placementTable, resourceOf, tableOf } from "#properties/harness/engine/search/composition/reads.ts"
+import { placementTable, resourceOf, symmetricTableOf } from "#properties/harness/engine/search/composition/reads.ts"
 import type { Row, Rows } from "#properties/harness/engine/search/composition/rows.ts"
 import type { Symmetry } from "#properties/harness/engine/search/composition/symmetry.ts"
 
@@ -60,6 +60,10 @@ const withTable = (store: Store, table: Table): Store => {
   return store[index] === table ? store : store.with(index, table)
 }
 
+/** True if the row has been written since the column that a mover without resourceVersions has read. */
+const isOutdated = ({ authors, rows }: Table, position: number | undefined, behind = 0): boolean =>
+  behind > 0 && position !== undefined && writesAfter(rows[position]!, authors.length - behind) > 0
+
 /** Every version that is stored, or that a cache may show. */
 export const versionsIn = (pool: Pool, store: Store): ReadonlyArray<Stored> => {
   const versions = new Set<number>()
@@ -72,12 +76,15 @@ export const versionsIn = (pool: Pool, store: Store): ReadonlyArray<Stored> => {
 
 export class Tables {
   readonly processes: ReadonlyArray<Process>
+  /** The name of the table that has a resource. */
+  readonly tableOf: (resource: string) => string
   readonly #scope: RuleScope
   readonly #rows: Rows
   readonly #lags: ReadonlyArray<number>
   readonly #symmetry: Symmetry | undefined
   readonly #tables = new Map<string, Table>()
   readonly #read: (behind: number, resource: string, table: Table) => Reading
+  readonly #readVersioned: (behind: number, resource: string, table: Table) => Reading
   readonly #send: (mover: Mover | undefined, behind: number | undefined, requests: Requests, table: Table) => Sent
   readonly #restart: (process: Process, table: Table) => Table
   /** Undefined for a refusal. */
@@ -89,12 +96,16 @@ export class Tables {
   ) {
     const listings = new Listings(rows.pool, memoization)
     this.processes = [...new Set(scope.movers.flatMap(({ process }) => process ?? []))]
+    this.tableOf = isSymmetric(scope) ? symmetricTableOf : (resource) => resource
     this.#scope = scope
     this.#rows = rows
     this.#lags = this.processes.map((process) => scope.lag?.[process] ?? 0)
     this.#symmetry = symmetry
     this.#read = memoization.byArguments((behind: number, resource: string, table: Table) =>
       listings.read(table, table.authors.length - behind, resource)
+    )
+    this.#readVersioned = memoization.byArguments((behind: number, resource: string, table: Table) =>
+      listings.readVersioned(table, table.authors.length - behind, resource)
     )
     this.#send = memoization.byArguments(this.#afterRequests.bind(this))
     this.#restart = memoization.byArguments(this.#afterRestart.bind(this))
@@ -108,7 +119,7 @@ export class Tables {
   }
 
   storeOf(objects: ReadonlyArray<Stored>): Store {
-    const byTable = groupBy(objects, (object) => tableOf(resourceOf(object)))
+    const byTable = groupBy(objects, (object) => this.tableOf(resourceOf(object)))
     return Array.from(byTable, ([name, own]) => this.#withoutHistory(name, own)).reduce(withTable, [])
   }
 
@@ -133,8 +144,10 @@ export class Tables {
   }
 
   /** The objects of the resource without the last `behind` commits of their table. */
-  read(store: Store, resource: string, behind = 0): Reading {
-    return this.#read(behind, resource, tableIn(store, tableOf(resource)) ?? noTable)
+  read(store: Store, resource: string, behind = 0, reader?: Mover): Reading {
+    const table = tableIn(store, this.tableOf(resource)) ?? noTable
+    if (reader?.chartSteps === undefined) return this.#read(behind, resource, table)
+    return this.#readVersioned(behind, resource, table)
   }
 
   /** How many of the table's commits the mover's cache may lack. */
@@ -203,6 +216,9 @@ export class Tables {
     if (behind !== undefined) cursors = cursors.with(this.#cursorOf(mover!), authors.length - behind)
     for (const request of requests) {
       const position = this.#positionOf(table, behind ?? 0, request)
+      if (request.verb === "update" && mover?.chartSteps === undefined && isOutdated(table, position, behind)) {
+        return undefined
+      }
       const commit = this.#apply(request, position === undefined ? undefined : pool.objectOf(rows[position]!.latest))
       if (commit === undefined) return undefined
       if (commit.after === commit.before) continue

@@ -62,7 +62,7 @@ const commitText = (commit: LabelledCommit, step: PathStep): string => {
 
 /** Each is "PATH is VALUE" or "PATH is removed". */
 const changedFields = (before: unknown, after: unknown, path: ReadonlyArray<string>): ReadonlyArray<string> => {
-  if (equal(before, after)) return []
+  if (equal(before, after) || ["metadata.generation", "metadata.resourceVersion"].includes(path.join("."))) return []
   if (after === undefined) return [`${path.join(".")} is removed`]
   if (!isRecord(after)) return [`${path.join(".")} is ${JSON.stringify(after)}`]
   const earlier = isRecord(before) ? before : {}
@@ -70,7 +70,7 @@ const changedFields = (before: unknown, after: unknown, path: ReadonlyArray<stri
 }
 
 /** A user's controller may write any field. */
-const fieldsText = ({ after, before, label }: LabelledCommit): string => {
+export const fieldsText = ({ after, before, label }: LabelledCommit): string => {
   const object = `${(before ?? after)!.kind.split(".")[0]} ${label}`
   if (before === undefined) return `${object} is created`
   if (after === undefined) return `${object} is removed`

@@ -1,7 +1,8 @@
 /** The views that a mover may have. Each cache shows any commit from the one that it has reached to the last. */
 import type { Mover } from "#model/composition/mover.ts"
 import type { Stored } from "#model/composition/requests.ts"
-import { type Read, tableOf } from "#properties/harness/engine/search/composition/reads.ts"
+import { storedPrefix } from "#model/internal/chart-syncs.ts"
+import type { Read } from "#properties/harness/engine/search/composition/reads.ts"
 import type { Behind, Store, Tables } from "#properties/harness/engine/search/composition/tables.ts"
 
 export interface View {
@@ -26,10 +27,13 @@ export const forEachView = (
 ): void => {
   const lagOf = (table: string): number => tables.lagOf(store, table, mover)
   const read: Read = (resource) => {
-    const table = tableOf(resource)
+    if (resource.startsWith(storedPrefix)) {
+      return tables.read(store, resource.slice(storedPrefix.length), 0, mover).listing
+    }
+    const table = tables.tableOf(resource)
     const chosen = view.behind.find((entry) => entry.table === table)
     if (chosen === undefined && lagOf(table) > 0) view.behind = [...view.behind, { table, commits: 0 }]
-    return tables.read(store, resource, chosen?.commits).listing
+    return tables.read(store, resource, chosen?.commits, mover).listing
   }
   const view: View = { read, behind: fresh }
 
@@ -45,10 +49,10 @@ export const forEachView = (
     }
   }
 
-  const table = tableOf(mover.of)
+  const table = tables.tableOf(mover.of)
   const lag = lagOf(table)
   for (let commits = 0; commits <= lag; commits++) {
     const chosen = lag === 0 ? fresh : [{ table, commits }]
-    for (const subject of tables.read(store, mover.of, commits).subjects) visitAll(subject, chosen)
+    for (const subject of tables.read(store, mover.of, commits, mover).subjects) visitAll(subject, chosen)
   }
 }
