@@ -13,7 +13,7 @@ import { acceptable, type Task } from "#properties/harness/manifests/application
 import { upgradeStep } from "#properties/harness/manifests/application/upgrade-steps.ts"
 import { searchCoarseFirst, type WorkloadResult } from "#properties/harness/manifests/search/coarse-first.ts"
 import { readsNodeNames } from "#properties/harness/manifests/search/expectations.ts"
-import { workloadsIn } from "#properties/harness/manifests/search/groups.ts"
+import { workloadsIn } from "#properties/harness/manifests/search/searched-objects.ts"
 import { install, type Installation } from "#properties/harness/manifests/search/installation.ts"
 import { scoreMarginOf, withScoreMargin } from "#properties/harness/manifests/search/load.ts"
 import { type Replay, replay, withoutAutoscalers } from "#properties/harness/manifests/search/replay.ts"
@@ -73,7 +73,9 @@ class WorkloadSearch {
       if (!hasFailed && !plan.signal.aborted) searched.push(await this.#search(job, index / jobs.length, searched))
     }
     const searches = { installation, searched, gaps: [...planner.gaps], skipped: planner.skipped }
-    if (plan.isAlone !== true || searched.some(({ result }) => result.end === "violation")) return searches
+    const isConfirmed = ({ replays, result }: Searched): boolean =>
+      result.end === "violation" && [...replays.values()].some(({ violation }) => violation !== undefined)
+    if (plan.isAlone !== true || searched.some(isConfirmed)) return searches
     return { ...searches, simulation: await simulate(this.#changesOf(jobs), installation.outcome.violations, plan) }
   }
 
@@ -135,9 +137,9 @@ class WorkloadSearch {
   }
 
   /** Each adds runs, whose paths are less likely to replay. A coarse scope already allows any score. */
-  #widenings({ group, installation, scope: { scope } }: Job, first: WorkloadResult): ReadonlyArray<Partial<RuleScope>> {
+  #widenings({ group, scope: { scope } }: Job, first: WorkloadResult): ReadonlyArray<Partial<RuleScope>> {
     const { bounds, isAlone } = this.#plan
-    const margin = isAlone === true ? scoreMarginOf(installation, group) : 0
+    const margin = isAlone === true ? scoreMarginOf(group) : 0
     const loaded = margin === 0 ? {} : { movers: withScoreMargin(scope.movers, margin) }
     return [...(margin === 0 || first.isCoarse ? [] : [loaded]), ...(bounds ? [{ ...loaded, ...bounds }] : [])]
   }

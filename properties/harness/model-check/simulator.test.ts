@@ -15,7 +15,8 @@ import { pathStepText } from "#properties/harness/engine/search/composition/turn
 import { prepare } from "#properties/harness/manifests/application/prepare.ts"
 import { runInputFor, withSimpleControlPlane } from "#properties/harness/manifests/application/run-input.ts"
 import { runTrial } from "#properties/harness/manifests/application/trial.ts"
-import { budgetsOf, groupOf, workloadsIn } from "#properties/harness/manifests/search/groups.ts"
+import { budgetsOf, groupOf } from "#properties/harness/manifests/search/groups.ts"
+import { workloadsIn } from "#properties/harness/manifests/search/searched-objects.ts"
 import { stepsOfPath } from "#properties/harness/manifests/search/replay.ts"
 import { drainOf, nodeLossOf, rolloutOf, scalingOf } from "#properties/harness/manifests/search/scopes.ts"
 import { object, workload } from "#properties/testing/applications.ts"
@@ -53,7 +54,7 @@ const sizeOf = ({ change, replicas }) => replicas + (change === "more" ? 1 : -1)
 
 const scopeOf = (input, application, objects) => {
   const installation = { application, objects }
-  const group = groupOf(installation, workloadsIn(installation)[0], () => false)
+  const group = groupOf(installation, workloadsIn(installation)[0], { areLinked: () => false })
   const demands = { requirements: [], expected: [], kinds: [], objects: [] }
   if (input.change === "drain") return drainOf(group, { ...demands, objects: budgetsOf(installation, group) }).scope
   if (input.change === "rollout") return rolloutOf(group, demands).scope

@@ -1,6 +1,6 @@
 /** Turns a user's expectations into properties of the search. One with a deadline has none, since time stands still. */
 import { hasAllMachines } from "#model/composition/properties.ts"
-import type { Stored } from "#model/composition/requests.ts"
+import { type Stored, topologyKeys } from "#model/composition/requests.ts"
 import type { Moment, RuleProperty } from "#model/composition/scope.ts"
 import type { Expectation } from "#model/events/expectation.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
@@ -33,8 +33,10 @@ const sourceOf = ({ always, eventually }: Expectation): string => (always ?? eve
 
 export const isOverSet = (expectation: Expectation): boolean => compileCel(sourceOf(expectation)).isOverSet
 
-/** True if the expression can tell nodes apart. A DaemonSet's pod has its node in its affinity. */
-export const readsNodeNames = (expectation: Expectation): boolean => /nodeName|affinity/.test(sourceOf(expectation))
+/** True if it can tell nodes apart. A DaemonSet's pod has its node in its affinity, and any pod its zone in a label. */
+export const readsNodeNames = (expectation: Expectation): boolean =>
+  /nodeName|affinity|labels/.test(sourceOf(expectation)) ||
+  topologyKeys.some((key) => JSON.stringify(expectation.select).includes(key))
 
 /** Says why a search without a violation does not decide the expectation. */
 export const gapOf = (expectation: Expectation): string | undefined => {

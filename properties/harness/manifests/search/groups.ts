@@ -1,29 +1,35 @@
 /** Turns the deployed objects into the first state of a search: one workload, and those that it depends on. */
-import { metadataOf } from "#model/internal/new-objects.ts"
-import { patched, type Stored } from "#model/composition/requests.ts"
-import { hostnameLabel } from "#model/composition/samples.ts"
+import { patched } from "#model/composition/requests.ts"
 import type { Workload } from "#model/composition/workloads.ts"
-import { controllerOf, isSelected } from "#model/controller.ts"
+import { surgeOf } from "#model/controllers/deployment/sets.ts"
 import type { ScriptObject } from "#model/events/steps.ts"
-import type { ApiObject } from "#model/kinds.ts"
-import { nodeConditions } from "#model/kubelet/steps.ts"
 import type { Node } from "#model/objects/node.ts"
 import { covers, newPodDisruptionBudget, type PodDisruptionBudget } from "#model/objects/pod-disruption-budget.ts"
-import type { Pod, PodSpec } from "#model/objects/pod.ts"
-import { zoneLabel } from "#model/objects/taints.ts"
-import { isActive, isOver } from "#model/pod/phase.ts"
+import type { Pod } from "#model/objects/pod.ts"
 import { matchesSelector } from "#model/scheduler/fit.ts"
 import { collide, termSelects, usesHostPorts } from "#model/scheduler/inter-pod-constraints.ts"
 import { allTermsOf, anyNamespace } from "#model/scheduler/namespaces.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
+import { sumOf } from "#properties/harness/engine/counts.ts"
+import type { Setting } from "#properties/harness/manifests/search/competition.ts"
 import { type Installation, ofKind } from "#properties/harness/manifests/search/installation.ts"
-import { autoscaledSize, autoscalerFor } from "#properties/harness/manifests/search/sizes.ts"
+import {
+  asCreated,
+  attachLimitOf,
+  nodesFor,
+  workloadsIn
+} from "#properties/harness/manifests/search/searched-objects.ts"
+import { autoscalerFor, sizesOf } from "#properties/harness/manifests/search/sizes.ts"
+import { type Tenant, tenantsIn } from "#properties/harness/manifests/search/tenants.ts"
 
 export interface Group {
   /** As "Deployment shop/web". */
   readonly subject: string
   /** The workload that changes, and then those whose pods matter to it. */
   readonly workloads: ReadonlyArray<Workload>
+  /** For an upgrade: their new versions, and those of `workloads` that only the upgrade creates. */
+  readonly next: ReadonlyArray<Workload>
+  readonly added?: ReadonlyArray<Workload>
   readonly nodes: ReadonlyArray<Node>
   /** The deployed pods of these workloads. */
   readonly pods: ReadonlyArray<Pod>
@@ -31,39 +37,16 @@ export interface Group {
   readonly strangers: ReadonlyArray<Pod>
   /** The HPAs of these workloads. */
   readonly autoscalers: ReadonlyArray<ScriptObject>
+  readonly setting: Setting
 }
 
-export const workloadsIn = (installation: Installation): ReadonlyArray<Workload> => [
-  ...ofKind(installation, "Deployment"),
-  ...ofKind(installation, "StatefulSet"),
-  ...ofKind(installation, "DaemonSet")
-]
-
-const activePods = (installation: Installation): ReadonlyArray<Pod> => ofKind(installation, "Pod").filter(isActive)
-
-/** A CronJob may start its pod at any time, on any node. */
-const laterPods = (installation: Installation): ReadonlyArray<Pod> =>
-  ofKind(installation, "CronJob")
-    .filter(({ spec }) => spec.suspend !== true)
-    .map(({ metadata: { name, namespace }, spec: { jobTemplate } }) => {
-      const { metadata, spec } = jobTemplate.spec!.template
-      return { metadata: { ...metadata, name: `of the CronJob ${name}`, namespace }, spec, status: {} } as Pod
-    })
-
-/** The pods that may take capacity, apart from these. */
-export const otherPods = (installation: Installation, own: ReadonlyArray<Pod>): ReadonlyArray<Pod> => [
-  ...ofKind(installation, "Pod").filter((pod) => !isOver(pod) && Boolean(pod.spec.nodeName) && !own.includes(pod)),
-  ...laterPods(installation)
-]
-
-export const podsOf = (installation: Installation, workload: Workload): ReadonlyArray<Pod> => {
-  const { metadata, spec } = workload
-  const owners = [
-    workload,
-    ...ofKind(installation, "ReplicaSet").filter((set) => controllerOf(set)?.uid === metadata.uid)
-  ]
-  const isOwn = (pod: Pod): boolean => owners.some((owner) => controllerOf(pod)?.uid === owner.metadata.uid)
-  return activePods(installation).filter((pod) => isOwn(pod) && isSelected(spec.selector!, pod))
+export interface Grouping {
+  /** True for two further pods that must be searched together. */
+  readonly areLinked: (pod: Pod, other: Pod) => boolean
+  /** The names of further members. */
+  readonly including?: ReadonlyArray<string>
+  /** The installed new version, for an upgrade. */
+  readonly later?: Installation | undefined
 }
 
 /** True if the workload says where its pods may be, relative to other pods. */
@@ -85,17 +68,6 @@ const dependsOn = (pod: Pod, other: Pod): boolean => {
   return hasTermFor(pod, other) || hasTermFor(other, pod) || collide(pod, other)
 }
 
-/** An object as it was applied: without its status, and without what differs from one run to the next. */
-export const asCreated = <Created extends ApiObject>(object: Created): Created => {
-  const { annotations = {}, labels, name, namespace } = object.metadata
-  const { "deployment.kubernetes.io/revision": _, ...own } = annotations
-  return {
-    ...object,
-    metadata: { ...metadataOf(name, namespace!), ...(labels && { labels }), annotations: own },
-    status: {}
-  }
-}
-
 /** The PDBs of the group's pods, as they were created. */
 export const budgetsOf = (installation: Installation, group: Group): ReadonlyArray<PodDisruptionBudget> =>
   ofKind(installation, "PodDisruptionBudget")
@@ -103,74 +75,78 @@ export const budgetsOf = (installation: Installation, group: Group): ReadonlyArr
     .map(asCreated)
     .map(newPodDisruptionBudget)
 
-/** The template gets what admission has added to a pod, and loses its claims. */
-const admittedSpec = (workload: Workload, sample: Pod | undefined): PodSpec => {
-  const { spec } = workload.spec.template
-  const volumes = spec.volumes?.filter((volume) => !volume.persistentVolumeClaim && !volume.ephemeral)
-  if (sample === undefined) return { ...spec, ...(volumes && { volumes }) }
-  const { containers, initContainers, nodeSelector, overhead, priority, tolerations } = sample.spec
-  const admitted = { containers, initContainers, nodeSelector, overhead, priority, tolerations, volumes }
-  return { ...spec, ...Object.fromEntries(Object.entries(admitted).filter(([, value]) => value !== undefined)) }
+/** The search has one namespace. */
+export const canJoin = ({ workload }: Tenant, subject: Workload): boolean =>
+  workload?.metadata.namespace === subject.metadata.namespace
+
+const podsOrSample = ({ count, pods, sample }: Tenant): ReadonlyArray<Pod> =>
+  pods.length > 0 || count === 0 ? pods : [sample]
+
+/** The most pods that the workload has in a rollout, or after its scaling. */
+const atPeak = (tenant: Tenant): Tenant => {
+  const { count, installation, workload } = tenant
+  const surge = workload!.kind === "Deployment" ? surgeOf(workload!) : 0
+  return { ...tenant, count: Math.max(count + surge, ...sizesOf(installation.application, workload!)) }
 }
 
-export const asSearched = (installation: Installation, workload: Workload): Workload => {
-  const spec = admittedSpec(workload, podsOf(installation, workload)[0])
-  const template = { ...workload.spec.template, spec }
-  const replicas = autoscaledSize(installation.application, workload)
-  return patched(asCreated(workload), { spec: { template, ...(replicas !== undefined && { replicas }) } })
-}
-
-/** Labels that nothing mentions would only keep nodes from being interchangeable. */
-export const nodesFor = (installation: Installation, objects: ReadonlyArray<Stored>): ReadonlyArray<Node> => {
-  const text = JSON.stringify(objects)
-  const isRead = ([key]: readonly [string, string]): boolean =>
-    key === hostnameLabel || key === zoneLabel || text.includes(JSON.stringify(key))
-  const nodes = ofKind(installation, "Node").map(({ apiVersion, kind, metadata, spec, status }) => ({
-    apiVersion,
-    kind,
-    metadata: {
-      name: metadata.name,
-      uid: metadata.name,
-      labels: Object.fromEntries(Object.entries(metadata.labels ?? {}).filter(isRead))
-    },
-    spec: { taints: (spec.taints ?? []).map(({ timeAdded: _, ...taint }) => taint) },
-    status: { allocatable: status.allocatable, conditions: nodeConditions }
-  }))
-  return nodes.toSorted((a, b) =>
-    a.metadata.name.localeCompare(b.metadata.name, "en")
-  ) as unknown as ReadonlyArray<Node>
-}
-
-/** `areLinked` is true for two further pods that must be searched together. */
-export const groupOf = (
-  installation: Installation,
-  workload: Workload,
-  areLinked: (pod: Pod, other: Pod) => boolean
-): Group => {
-  const members = [workload]
+const membersFor = (
+  subject: Workload,
+  tenants: ReadonlyArray<Tenant>,
+  { areLinked, including = [] }: Grouping
+): { readonly names: ReadonlySet<string>; readonly strangers: ReadonlyArray<Pod> } => {
+  const names = new Set([nameOf(subject), ...including])
   const strangers = new Set<Pod>()
-  const candidates = workloadsIn(installation).filter(
-    ({ metadata }) => metadata.namespace === workload.metadata.namespace
-  )
-  const all = [...activePods(installation), ...laterPods(installation)]
-  // The list grows while it is read.
-  for (const member of members) {
-    const [pod] = podsOf(installation, member)
-    if (pod === undefined) continue
-    for (const other of all.filter((one) => dependsOn(pod, one) || areLinked(pod, one))) {
-      const owner = candidates.find((candidate) => podsOf(installation, candidate).includes(other))
-      if (owner === undefined) strangers.add(other)
-      else if (!members.includes(owner)) members.push(owner)
+  // The set grows while it is read.
+  for (const name of names) {
+    for (const member of tenants.filter((tenant) => tenant.name === name)) {
+      const pod = member.pods[0] ?? member.sample
+      for (const tenant of tenants) {
+        const linked = podsOrSample(tenant).find((other) => dependsOn(pod, other) || areLinked(pod, other))
+        if (linked === undefined) continue
+        if (canJoin(tenant, subject)) names.add(tenant.name)
+        else strangers.add(linked)
+      }
     }
   }
-  const workloads = members.map((member) => asSearched(installation, member))
-  const pods = members.flatMap((member) => podsOf(installation, member))
+  return { names, strangers: [...strangers] }
+}
+
+/** The search has no garbage collector, so a workload that the upgrade deletes only loses its pods. */
+const withoutPods = (workload: Workload): Workload => {
+  if (workload.kind !== "DaemonSet") return patched(workload, { spec: { replicas: 0 } })
+  const { template } = workload.spec
+  const spec = { ...template.spec, nodeSelector: { "plimsoll/deleted": "true" } }
+  return patched(workload, { spec: { template: { ...template, spec } } })
+}
+
+export const groupOf = (installation: Installation, workload: Workload, grouping: Grouping): Group => {
+  const { later } = grouping
+  const subject = nameOf(workload)
+  const tenants = tenantsIn(installation, later)
+  const { names, strangers } = membersFor(workload, tenants, grouping)
+  const versions = Array.from(names, (name) => tenants.filter((tenant) => tenant.name === name))
+  const own = versions.flat().map((tenant) => (tenant.name === subject ? atPeak(tenant) : tenant))
+  const canLackSlots = sumOf(own, ({ count, slots }) => count * slots) > attachLimitOf(installation)
+  const searched = ({ sample, workload: member }: Tenant): Workload => {
+    const template = { ...member!.spec.template, spec: sample.spec }
+    return canLackSlots ? patched(member!, { spec: { template } }) : member!
+  }
+  const workloads = versions.map(([first]) => searched(first!))
+  const remaining = new Set(workloadsIn(later ?? installation).map(nameOf))
+  const next = versions.map((all) => {
+    const last = searched(all.at(-1)!)
+    return remaining.has(nameOf(last)) ? last : withoutPods(last)
+  })
+  const samples = tenants.map(({ sample }) => sample)
   return {
-    subject: nameOf(workload),
+    subject,
     workloads,
-    nodes: nodesFor(installation, workloads),
-    pods,
-    strangers: [...strangers],
-    autoscalers: members.flatMap((member) => autoscalerFor(installation.application, member) ?? [])
+    next,
+    added: workloads.filter((_, index) => versions[index]![0]!.installation !== installation),
+    nodes: nodesFor(installation, [...workloads, ...next]),
+    pods: own.flatMap(({ pods }) => pods),
+    strangers,
+    autoscalers: workloads.flatMap((member) => autoscalerFor(installation.application, member) ?? []),
+    setting: { nodes: nodesFor(installation, samples), own, others: tenants.filter(({ name }) => !names.has(name)) }
   }
 }

@@ -22,18 +22,13 @@ import {
   propertyOf,
   whyUnsearchable
 } from "#properties/harness/manifests/search/expectations.ts"
-import {
-  asSearched,
-  budgetsOf,
-  type Group,
-  groupOf,
-  nodesFor,
-  workloadsIn
-} from "#properties/harness/manifests/search/groups.ts"
+import { competitorsIn } from "#properties/harness/manifests/search/competition.ts"
+import { budgetsOf, canJoin, type Group, type Grouping, groupOf } from "#properties/harness/manifests/search/groups.ts"
 import { type Installation, ofKind } from "#properties/harness/manifests/search/installation.ts"
 import * as scopes from "#properties/harness/manifests/search/scopes.ts"
+import { workloadsIn } from "#properties/harness/manifests/search/searched-objects.ts"
 import { pods_max, sizesOf } from "#properties/harness/manifests/search/sizes.ts"
-import { isCrowded, obstacleOf, unmodelledIn } from "#properties/harness/manifests/search/unmodelled.ts"
+import { obstacleOf, unmodelledIn } from "#properties/harness/manifests/search/unmodelled.ts"
 
 export interface SearchPlan extends Pick<Plan, "application" | "progress" | "run" | "seed" | "signal" | "upgrade"> {
   readonly requirements: Requirements
@@ -60,6 +55,19 @@ export interface Job {
   readonly scope: scopes.WorkloadScope
 }
 
+/** What a group is for. `later` is the installed new version of an upgrade. */
+interface Occasion {
+  readonly isDrain?: boolean
+  readonly later?: Installation
+}
+
+const namesShown_max = 3
+
+const namesText = (names: ReadonlyArray<string>): string => {
+  const more = names.length > namesShown_max ? ` and ${names.length - namesShown_max} more` : ""
+  return names.slice(0, namesShown_max).join(", ") + more
+}
+
 export class JobPlanner {
   /** Why a workload is not searched, or what its search leaves out. */
   readonly gaps = new Set<string>()
@@ -67,14 +75,17 @@ export class JobPlanner {
   readonly skipped: Array<string> = []
   readonly #plan: SearchPlan
   readonly #expectations: ReadonlyArray<Expectation>
+  readonly #areLinked: Grouping["areLinked"]
 
-  constructor(plan: SearchPlan) {
+  /** `areLinked` puts further workloads into one search. */
+  constructor(plan: SearchPlan, areLinked: Grouping["areLinked"] = () => false) {
+    this.#areLinked = areLinked
     this.#plan = plan
     this.#expectations = plan.expectations.filter((expectation) => whyUnsearchable(expectation) === undefined)
   }
 
   /** An expression over a set must see all of its objects, and a drain all pods of a PDB. */
-  #groupOf(installation: Installation, workload: Workload, isForDrain: boolean): Group {
+  #linksIn(installation: Installation, isForDrain: boolean): Grouping["areLinked"] {
     const overSets = this.#expectations.filter(isOverSet)
     const chainOf = (object: ApiObject): ReadonlyArray<ApiObject> => {
       const owner = installation.objects.find(({ metadata }) => metadata.uid === controllerOf(object)?.uid)
@@ -83,13 +94,34 @@ export class JobPlanner {
     const budgets = ofKind(installation, "PodDisruptionBudget").filter(
       (budget) => isForDrain || this.#expectations.some(({ select }) => isSelected(select, budget))
     )
-    const areLinked = (...pods: ReadonlyArray<Pod>): boolean =>
+    return (...pods: ReadonlyArray<Pod>): boolean =>
+      this.#areLinked(pods[0]!, pods[1]!) ||
       overSets.some(({ select }) => pods.every((pod) => chainOf(pod).some((object) => isSelected(select, object)))) ||
       budgets.some((budget) => pods.every(({ metadata }) => covers(budget, metadata)))
-    const group = groupOf(installation, workload, areLinked)
-    if (this.#plan.isAlone !== true || !isCrowded(installation, group)) return group
-    const withCompetitors = groupOf(installation, workload, () => true)
-    return obstacleOf(withCompetitors) === undefined ? withCompetitors : group
+  }
+
+  /** Only these properties ask for a pod to be placed while a node is missing. */
+  #nodesLost({ isDrain = false, later }: Occasion): number {
+    const { expectations, losesNodes, requirements } = this.#plan
+    const isRequired = expectations.length > 0 || requirements.some(({ under }) => under === "node")
+    return isDrain || (later === undefined && losesNodes && isRequired) ? 1 : 0
+  }
+
+  /** Takes in one competitor after the other, until none is left. If the search cannot have them all, it takes none. */
+  #groupOf(installation: Installation, workload: Workload, occasion: Occasion): Group {
+    const grouping = { areLinked: this.#linksIn(installation, occasion.isDrain === true), later: occasion.later }
+    const alone = groupOf(installation, workload, grouping)
+    if (this.#plan.isAlone !== true) return alone
+    const including: Array<string> = []
+    let group = alone
+    while (obstacleOf(group) === undefined) {
+      const competitors = competitorsIn(group.setting, this.#nodesLost(occasion))
+      const joining = competitors.find((tenant) => canJoin(tenant, workload))
+      if (joining === undefined) return group
+      including.push(joining.name)
+      group = groupOf(installation, workload, { ...grouping, including })
+    }
+    return alone
   }
 
   #demandsOf(installation: Installation, group: Group): scopes.Demands {
@@ -111,29 +143,26 @@ export class JobPlanner {
   }
 
   /** Notes why there is none. */
-  #searchable(installation: Installation, workload: Workload, isForDrain = false): Group | undefined {
-    const group = this.#groupOf(installation, workload, isForDrain)
+  #searchable(installation: Installation, workload: Workload, occasion: Occasion = {}): Group | undefined {
+    const group = this.#groupOf(installation, workload, occasion)
     const subjects = group.workloads.map(nameOf)
     const broken = installation.outcome.violations.find(({ subject = "" }) => subjects.includes(subject))
     const obstacle = broken ? `its deployment alone violates ${broken.broken.id}` : obstacleOf(group)
     if (obstacle !== undefined) return void this.gaps.add(`${group.subject} was not searched: ${obstacle}`)
-    for (const thing of unmodelledIn(installation, group))
-      this.gaps.add(`${group.subject}: the search does not model ${thing}`)
+    const versions = occasion.later === undefined ? [installation] : [installation, occasion.later]
+    const competitors = new Set(competitorsIn(group.setting, this.#nodesLost(occasion)).map(({ name }) => name))
+    const unmodelled = versions.flatMap((version) => [...unmodelledIn(version, group)])
+    if (competitors.size > 0) unmodelled.push(`the capacity that ${namesText([...competitors])} can take`)
+    for (const thing of unmodelled) this.gaps.add(`${group.subject}: the search does not model ${thing}`)
     return group
   }
 
   #upgradeJobs(installation: Installation, workload: Workload, old: Installation): ReadonlyArray<Job> {
-    const successorOf = (earlier: Workload): Workload | undefined =>
-      workloadsIn(installation).find((other) => nameOf(other) === nameOf(earlier))
-    const earlier = workloadsIn(old).find((other) => successorOf(other) === workload)
-    if (earlier === undefined || equal(earlier.spec, workload.spec)) return []
-    const found = this.#searchable(old, earlier)
-    if (found === undefined) return []
-    const next = found.workloads
-      .flatMap((member) => successorOf(member) ?? [])
-      .map((one) => asSearched(installation, one))
-    const group = { ...found, nodes: nodesFor(old, [...found.workloads, ...next]) }
-    const scope = scopes.upgradeOf(group, this.#demandsOf(old, group), next, upgradeStep(this.#plan.upgrade!))
+    const earlier = workloadsIn(old).find((other) => nameOf(other) === nameOf(workload))
+    if (equal(earlier?.spec, workload.spec)) return []
+    const group = this.#searchable(old, workload, { later: installation })
+    if (group === undefined) return []
+    const scope = scopes.upgradeOf(group, this.#demandsOf(old, group), group.next, upgradeStep(this.#plan.upgrade!))
     return [{ installation: old, group, scope }]
   }
 
@@ -145,7 +174,7 @@ export class JobPlanner {
   ): ReadonlyArray<Job> {
     const isWaived = budgets.some((budget) => isAccepted(this.#plan.waived, "app.drain-finishes", nameOf(budget)))
     if (this.#plan.isAlone !== true || budgets.length === 0 || isWaived || workload.kind === "DaemonSet") return []
-    const group = this.#searchable(installation, workload, true)
+    const group = this.#searchable(installation, workload, { isDrain: true })
     if (group === undefined) return []
     const demands = { ...this.#demandsOf(installation, group), objects: budgetsOf(installation, group) }
     return [{ installation, group, scope: scopes.drainOf(group, demands) }]

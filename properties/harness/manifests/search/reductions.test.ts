@@ -87,7 +87,9 @@ it("memoization, symmetry and anonymity change no verdict", () => {
 
 /** Adds what a coarse counterpart must keep of each state to `summaries`. */
 const observed = (scope, summaries) => {
-  const podText = (pod) => JSON.stringify([pod.metadata.labels, Boolean(pod.spec.nodeName), isReady(pod)])
+  // A coarse node lacks the zone unless a filter reads it.
+  const labelsOf = ({ metadata }) => ({ ...metadata.labels, [zoneLabel]: undefined })
+  const podText = (pod) => JSON.stringify([labelsOf(pod), Boolean(pod.spec.nodeName), isReady(pod)])
   const problem = ({ isQuiescent, objects }) => {
     const sets = objects.replicasets.all().map(({ spec, status }) => [spec.replicas, status])
     const summary = JSON.stringify([objects.pods.all().filter(isActive).map(podText).toSorted(), sets])

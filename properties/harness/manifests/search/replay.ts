@@ -7,7 +7,7 @@ import type { Node, Taint } from "#model/objects/node.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import type { RuleViolation } from "#properties/harness/engine/search/composition.ts"
 import type { PathStep } from "#properties/harness/engine/search/composition/path.ts"
-import { resourceOf, tableOf } from "#properties/harness/engine/search/composition/reads.ts"
+import { resourceOf, symmetricTableOf as tableOf } from "#properties/harness/engine/search/composition/reads.ts"
 import { turnOf } from "#properties/harness/engine/search/composition/turns.ts"
 import { targetOf as manifestTarget } from "#properties/harness/manifests/application/objects.ts"
 import type { Task } from "#properties/harness/manifests/application/plan.ts"
@@ -157,13 +157,22 @@ export const replay = async (
     ]
     const task = { ...base, steps, requires: scope.requires }
     const outcome = await run(task)
-    // What a run violates after it has left the path may be due to the steering.
-    if (outcome.missedTurn !== undefined) return { task, outcome, violation: undefined, difference: outcome.missedTurn }
+    if (outcome.missedTurn !== undefined) {
+      // Waiting for a turn can cause other violations. One that lasts after the steering has ended is the workload's.
+      const hasEnded = steps.slice(outcome.began_ms.length - 1).every(({ type }) => type !== "steer")
+      const isLasting = ({ broken }: Violation): boolean => broken.kind === "liveness" && broken.id.startsWith("app.")
+      const own = hasEnded && property.isWarning !== true ? outcome.violations.find(isLasting) : undefined
+      return { task, outcome, violation: own, difference: own === undefined ? outcome.missedTurn : undefined }
+    }
     const violation = outcome.violations.find(({ broken, subject = "" }) => {
-      if (broken.id === "app.step-succeeds") return steps[outcome.began_ms.length - 1]?.type === "expect"
+      if (broken.id === "app.step-succeeds") return steps[outcome.began_ms.length - 2]?.type === "expect"
       return broken.id === property.id || (property.kind === "eventually" && subjects.includes(subject))
     })
     if (violation !== undefined) return { task, outcome, violation, difference: undefined }
+    const another = outcome.violations.find(({ broken }) => broken.id !== "app.step-succeeds")
+    if (another !== undefined && property.isWarning !== true) {
+      return { task, outcome, violation: another, difference: undefined }
+    }
     const other = outcome.violations[0]?.broken.message
     const unconfirmed =
       property.isWarning === true ? undefined : "the simulator took every turn, and did not violate it"

@@ -4,7 +4,7 @@ import * as changes from "#model/composition/changes.ts"
 import { moversFor } from "#model/composition/movers.ts"
 import * as properties from "#model/composition/properties.ts"
 import type { Stored } from "#model/composition/requests.ts"
-import type { Changes, RuleProperty, RuleScope } from "#model/composition/scope.ts"
+import type { Changes, Moment, RuleProperty, RuleScope } from "#model/composition/scope.ts"
 import { currentOf, desiredCountOn, unavailableAllowed, type Workload } from "#model/composition/workloads.ts"
 import type { RequirementName, Step } from "#model/events/steps.ts"
 import type { Condition, Requirements } from "#properties/harness/manifests/application/flags.ts"
@@ -50,7 +50,8 @@ const scopeOf = (
 ): WorkloadScope => {
   const workload = group.workloads[0]!
   const [first, ...later] = sequence
-  const objects = [...group.nodes, ...group.workloads, ...demands.objects]
+  const installed = group.workloads.filter((member) => group.added?.includes(member) !== true)
+  const objects = [...group.nodes, ...installed, ...demands.objects]
   const requires = demands.requirements
     .filter((requirement) => requirement.under === condition && isSearchable(requirement))
     .map(({ name }) => name)
@@ -61,13 +62,13 @@ const scopeOf = (
     name: `${group.subject}, ${change}`,
     says: `the ${change} of ${group.subject}`,
     objects,
-    movers: moversFor(objects, {
+    movers: moversFor([...objects, ...laterObjects], {
       statuses: demands.kinds,
       losesMachines: condition === "node",
       drainsNodes: change === "drain",
       spreadsByDefault: true
     }),
-    sequences: [[changes.onceComplete(group.workloads, first!), ...later]],
+    sequences: [[changes.onceComplete(installed, first!), ...later]],
     properties: [
       ...own,
       ...(least === undefined ? [] : [properties.staysAvailable(workload, () => least)]),
@@ -96,17 +97,27 @@ export const rolloutOf = (group: Group, demands: Demands): WorkloadScope => {
   })
 }
 
+/** For a property of a workload that the change creates. */
+const afterChange = (property: RuleProperty): RuleProperty => {
+  if (property.kind !== "always" && property.kind !== "eventually") return property
+  const { applies = () => true } = property
+  return { ...property, applies: (moment: Moment) => moment.done[0]! > 0 && applies(moment) }
+}
+
 /** `next` has the new versions of the group's workloads, and `step` applies them in a run. */
 export const upgradeOf = (group: Group, demands: Demands, next: ReadonlyArray<Workload>, step: Step): WorkloadScope => {
   const workload = group.workloads[0]!
   const upgrade: Changes = ({ objects }) => {
     const requests = next.map((version) => {
-      const target = currentOf(objects, version)
+      const target: Workload | undefined = currentOf(objects, version)
+      if (target === undefined) return { verb: "create", target: version } as const
       return { verb: "update", target, object: { ...target, spec: version.spec } as Workload } as const
     })
     return [{ says: "apply the new version", requests, step }]
   }
   const fewest = Math.min(...[workload, next[0]!].map((version) => desiredCountOn(group.nodes, version)))
+  const isAdded = group.added?.includes(workload) === true
+  const own = [...propertiesOf(workload), ...spreadOf(next[0]!)]
   return scopeOf(group, demands, {
     change: "upgrade",
     condition: "upgrade",
@@ -114,8 +125,8 @@ export const upgradeOf = (group: Group, demands: Demands, next: ReadonlyArray<Wo
     // The upgrade is simulated once for all workloads.
     examples: [],
     laterObjects: next,
-    least: fewest - unavailableAllowed(group.nodes, next[0]!),
-    own: [...propertiesOf(workload), ...spreadOf(next[0]!)]
+    ...(!isAdded && { least: fewest - unavailableAllowed(group.nodes, next[0]!) }),
+    own: isAdded ? own.map(afterChange) : own
   })
 }
 

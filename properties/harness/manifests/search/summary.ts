@@ -10,9 +10,9 @@ import type { Replay } from "#properties/harness/manifests/search/replay.ts"
 export const abstractions: ReadonlyArray<string> = [
   ...ofEveryScope,
   "each workload runs alone, or with those that its constraints, its PDBs or a lack of capacity concern",
-  "in the scheduler's scores, any node may have as much load from other pods as the busiest one after the installation",
+  "in the scheduler's scores, any node may have the load of all other pods that may run there",
   "an HPA changes the size only in the search of scaling; a replay deletes it, in place of a steady load",
-  "a volume only keeps its pod in one zone"
+  "a volume only keeps its pod in one zone, and takes an attach slot"
 ]
 
 const endings: Readonly<Record<RuleResult["end"], string>> = {

@@ -2,37 +2,33 @@
  * Finds what could change a workload's behaviour, and the search leaves out. The verdict is then inconclusive.
  * model/internal/searched-fields.ts lists the kinds and fields that the search has.
  */
-import { desiredCountOn, type Workload } from "#model/composition/workloads.ts"
+import { desiredCountOn } from "#model/composition/workloads.ts"
 import { controllerOf } from "#model/controller.ts"
-import { surgeOf } from "#model/controllers/deployment/sets.ts"
 import { kindsInSearch, unsearchedFieldsOf } from "#model/internal/searched-fields.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { locate } from "#model/kinds/catalogue.ts"
 import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { annotatedSettings, imageSettings } from "#model/objects/programs/settings.ts"
-import { requestsOf } from "#model/objects/requests.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { claimsOf } from "#model/objects/volume-constants.ts"
-import { add, fits, hasDefaultScheduler, isTolerated, selectsNode, type Sums } from "#model/scheduler/fit.ts"
+import { hasDefaultScheduler } from "#model/scheduler/fit.ts"
 import { isGated } from "#model/scheduler/view.ts"
 import { selectedNode } from "#model/internal/zonal-volumes.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
-import { budgetsOf, type Group, otherPods, workloadsIn } from "#properties/harness/manifests/search/groups.ts"
+import { sumOf } from "#properties/harness/engine/counts.ts"
+import { budgetsOf, type Group } from "#properties/harness/manifests/search/groups.ts"
+import { workloadsIn } from "#properties/harness/manifests/search/searched-objects.ts"
 import { type Installation, ofKind } from "#properties/harness/manifests/search/installation.ts"
 import { pods_max } from "#properties/harness/manifests/search/sizes.ts"
 import type { Schemas } from "#model/objects/metadata.ts"
 
-const peakOf = (group: Group, workload: Workload): number => {
-  const desired = desiredCountOn(group.nodes, workload)
-  return desired + (workload.kind === "Deployment" ? Math.max(1, surgeOf(workload)) : 1)
-}
-
 /** Why no search of the group is made. */
 export const obstacleOf = (group: Group): string | undefined => {
-  const pods = group.workloads.reduce((sum, workload) => sum + desiredCountOn(group.nodes, workload), 0)
+  const sizes = [group.workloads, group.next].map((all) => sumOf(all, (one) => desiredCountOn(group.nodes, one)))
+  const pods = Math.max(...sizes)
   if (pods > pods_max) return `it has ${pods} pods, and the search takes at most ${pods_max}`
-  for (const { kind, spec } of group.workloads) {
+  for (const { kind, spec } of [...group.workloads, ...group.next]) {
     const pod = spec.template as Pod
     if (kind === "Deployment" && "paused" in spec && spec.paused === true)
       return "the search does not model spec.paused"
@@ -77,35 +73,6 @@ const unsearchedSettingsOf = ({ application }: Installation, { metadata, spec }:
       .filter(([name, value]) => name !== "image" && !simulated.includes(name) && !["", "forever"].includes(`${value}`))
       .map(([name]) => name)
   })
-
-/** How many such pods the node holds beside these, up to `most`. */
-const roomFor = (pod: Pod, node: Group["nodes"][number], others: ReadonlyArray<Pod>, most: number): number => {
-  const used: Sums = new Map()
-  for (const other of others) add(used, requestsOf(other.spec), 1)
-  let room = 0
-  for (; room < most && fits(pod, node, used); room++) add(used, requestsOf(pod.spec), 1)
-  return room
-}
-
-/**
- * True if the pods of other workloads take capacity that the group could need: with them, a node holds fewer of its
- * pods than the even share at the peak of a rollout with one node lost. Pod affinity can draw them all to one node.
- */
-export const isCrowded = (installation: Installation, group: Group): boolean => {
-  const others = otherPods(installation, group.pods)
-  const peak = group.workloads.reduce((sum, workload) => sum + peakOf(group, workload), 0)
-  return group.pods.some((pod) => {
-    const usable = group.nodes.filter(
-      (node) => selectsNode(pod, node) && isTolerated(pod, node) && roomFor(pod, node, [], 1) > 0
-    )
-    const sharing = pod.spec.affinity?.podAffinity === undefined ? Math.max(1, usable.length - 1) : 1
-    const share = Math.ceil(peak / sharing)
-    return usable.some((node) => {
-      const there = others.filter(({ spec }) => spec.nodeName === undefined || spec.nodeName === node.metadata.name)
-      return roomFor(pod, node, there, share) < roomFor(pod, node, [], share)
-    })
-  })
-}
 
 type Webhooks = Schemas["io.k8s.api.admissionregistration.v1.ValidatingWebhookConfiguration"]
 type Policy = Schemas["io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicy"]
@@ -170,7 +137,8 @@ function* unlistedIn(installation: Installation, group: Group): Generator<string
 export function* unmodelledIn(installation: Installation, group: Group): Generator<string> {
   const { pods, strangers } = group
   yield* unlistedIn(installation, group)
-  const claim = pods
+  const installed = pods.filter((pod) => installation.objects.includes(pod))
+  const claim = installed
     .filter((pod) => controllerOf(pod)?.kind === "StatefulSet")
     .flatMap((pod) => claimsOf(pod).filter((key) => !isZonal(installation, pod, key)))[0]
   if (claim !== undefined) yield `the volume of the PVC ${claim}`
@@ -180,5 +148,4 @@ export function* unmodelledIn(installation: Installation, group: Group): Generat
   if (installation.application.topology.cloud?.groups.some(({ size_max, size_min }) => size_max > size_min)) {
     yield "the autoscaling of nodes"
   }
-  if (isCrowded(installation, group)) yield "the capacity that the pods of other workloads take"
 }
