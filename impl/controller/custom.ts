@@ -30,6 +30,8 @@ export interface Observer {
   readonly threw?: (error: unknown) => void
   /** A reconcile has ended, with this error if it did not catch one. */
   readonly reconciled?: (key: string, error: ApiError | undefined) => void
+  /** The caches are filled. The harness may call `enqueue` to add keys to this incarnation's work queue. */
+  readonly started?: (enqueue: (keysOf: (cache: Cache) => ReadonlyArray<Key>) => void) => void
 }
 export interface Hosted extends Observer {
   readonly controller: Controller
@@ -158,6 +160,9 @@ export const program = (hosted: Hosted): Effect.Effect<never, never, Process | N
       client: withRateLimit(client, process, controllerRate_per_s, controllerBurst) }
     addHandlers(running, informers)
     for (const informer of informers.values()) yield* informer.synced
+    hosted.started?.((keysOf) => void process.after(0, () => {
+      for (const key of keysOf(running.cache)) queue.add(textOfKey(key))
+    }))
     yield* runQueue(queue, controller.workers ?? 1, (key) => reconcile(running, key))
     return yield* Effect.never
   })

@@ -49,6 +49,10 @@ export interface Client {
   patch<O = OpenObject>(resource: string, key: Key, patch: object, type?: PatchType): Requests<O>
   patchStatus<O = OpenObject>(resource: string, key: Key, patch: object, type?: PatchType): Requests<O>
   delete(resource: string, key: Key, options?: DeleteOptions): Requests
+  /** Deletes the pod if its PodDisruptionBudget allows it. */
+  evict(pod: Key, options?: DeleteOptions): Requests
+  /** The pod's `uid`, if it has one, is a precondition. */
+  bind(pod: Key & { readonly uid?: string }, node: string): Requests
 }
 
 /** A failed request. If `reconcile` does not catch it, the key is retried after a back-off. */
@@ -144,6 +148,11 @@ export const clientOf = (manager: string, unsent: Set<Call>): Client => {
       send("create", resource, { namespace: object.metadata?.namespace ?? "", object }),
     update: update(), updateStatus: update("status"), patch: patch(), patchStatus: patch("status"),
     delete: (resource: string, key: Key, options?: DeleteOptions) =>
-      send("delete", resource, { ...options, ...target(key) })
+      send("delete", resource, { ...options, ...target(key) }),
+    evict: (pod: Key, deleteOptions?: DeleteOptions) => send("create", "pods", { subresource: "eviction",
+      ...target(pod), object: { apiVersion: "policy/v1", kind: "Eviction", metadata: target(pod), deleteOptions } }),
+    bind: (pod: Key & { readonly uid?: string }, name: string) => send("create", "pods", { subresource: "binding",
+      ...target(pod), object: { apiVersion: "v1", kind: "Binding", metadata: { ...target(pod), uid: pod.uid },
+        target: { kind: "Node", name } } })
   } as Client
 }

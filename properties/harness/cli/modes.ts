@@ -13,7 +13,7 @@ import { historyFlags } from "#properties/harness/judge/history/flags.ts"
 import { judgeFlags } from "#properties/harness/judge/flags.ts"
 import { type ManifestsFlags, manifestsFlags } from "#properties/harness/manifests/flags.ts"
 import { type Mode, mode, type ModeContext } from "#properties/harness/engine/mode/mode.ts"
-import { modelCheckFlags, workloadFlags as searchFlags } from "#properties/harness/model-check/flags.ts"
+import { designFlags, modelCheckFlags, workloadFlags as searchFlags } from "#properties/harness/model-check/flags.ts"
 import { scenarioFlags } from "#properties/harness/manifests/run-scenario/flags.ts"
 import { serveFlags } from "#properties/harness/serve/flags.ts"
 import { storeFlags } from "#properties/harness/store/flags.ts"
@@ -115,6 +115,15 @@ export const store: Mode = mode({
   },
   flags: storeFlags,
   run: async (flags, context) => (await import("#properties/harness/store/run.ts")).checkStore(flags, context)
+})
+
+export const design: Mode = mode({
+  name: "design",
+  title: "Your design",
+  selector: { text: "--file MODULE", isMet: (given) => given.has("file") },
+  flags: designFlags,
+  run: async (flags, context) =>
+    (await import("#properties/harness/model-check/design-campaign.ts")).checkDesign(flags, context)
 })
 
 export const merge: Mode = mode({

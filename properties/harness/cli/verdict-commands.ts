@@ -43,6 +43,7 @@ export const verdictCommands: ReadonlyArray<VerdictCommand> = [
       modes.workload,
       modes.crashEachWrite,
       modes.manifests,
+      modes.design,
       modes.controller,
       modes.component,
       modes.store

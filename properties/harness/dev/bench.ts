@@ -4,7 +4,7 @@
  *
  * Usage: npm run bench -- [--json] [--only NAME] [--base DIR] [--openb DIR] [--manifests FILE]
  * NAME is a key of `benches`. --base is a checkout of another release, with which `paired`, `campaign`, `finding`,
- * `rollouts` and `openb` compare this one. --openb is a directory with the two tables of that trace.
+ * `rollouts`, `model-check` and `openb` compare this one. --openb is a directory with the two tables of that trace.
  * With --manifests and --base, `manifests` compares the cost of checking that file.
  */
 import "#properties/harness/engine/run/v8.ts"
@@ -72,6 +72,8 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   decisions: async () => (await import("#properties/harness/dev/bench/decisions.ts")).decisionsBench(print),
   judge: async () => (await import("#properties/harness/dev/bench/judge.ts")).judgeBench(),
   rollouts: async () => (await import("#properties/harness/dev/bench/rollouts.ts")).rolloutsBench(resolve(base!)),
+  "model-check": async () =>
+    (await import("#properties/harness/dev/bench/model-check.ts")).modelCheckBench(resolve(base!)),
   search: async () => (await import("#properties/harness/dev/bench/search.ts")).searchBench(console.error),
   serve: async () => (await import("#properties/harness/dev/bench/serve.ts")).serveBench(),
   moment: async () => (await import("#properties/harness/dev/bench/moment.ts")).momentBench(),
@@ -87,7 +89,7 @@ if (only?.startsWith("openb") === true && openb === undefined) {
   console.error(`bench: --only ${only} needs --openb DIR`)
   process.exit(64)
 }
-if (["finding", "controller", "paired", "rollouts"].includes(only ?? "") && base === undefined) {
+if (["finding", "controller", "paired", "rollouts", "model-check"].includes(only ?? "") && base === undefined) {
   console.error(`bench: --only ${only} needs --base DIR`)
   process.exit(64)
 }
@@ -99,7 +101,7 @@ if (typeof unmet === "string") {
 /** These take up to an hour each, or need other programs, so they run only when they are named. */
 const isSelected = (group: string): boolean => only !== undefined ? group === only
   : !["finding", "size-limit", "openb-whole", "serve", "controller", "polling", "rollouts"].includes(group)
-    && !["etcd", "kubelet", "kube-proxy", "cloud", "suites", "suite-real-time"].includes(group)
+    && !["etcd", "kubelet", "kube-proxy", "cloud", "suites", "suite-real-time", "model-check"].includes(group)
     && (group !== "paired" || base !== undefined)
     && (group !== "openb" || openb !== undefined)
 

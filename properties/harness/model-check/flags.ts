@@ -1,5 +1,6 @@
 /** The flags of `model-check`. */
-import { defaulted, integer, text, type ValuesOf } from "#properties/harness/engine/mode/mode.ts"
+import { defaulted, integer, text, toggle, type ValuesOf } from "#properties/harness/engine/mode/mode.ts"
+import { minutes, seed, shrinkSeconds } from "#properties/harness/engine/mode/shared-flags.ts"
 import { manifestsFlags } from "#properties/harness/manifests/flags.ts"
 
 export const modelCheckFlags = {
@@ -8,6 +9,17 @@ export const modelCheckFlags = {
   statesMax: defaulted(integer("Number of states after which the search of a scope stops", 1), 50_000_000)
 }
 export type ModelCheckFlags = ValuesOf<typeof modelCheckFlags>
+
+export const designFlags = {
+  file: text("TypeScript or JavaScript module that exports the scopes of a design"),
+  scope: text("Name of the scope to run (default: all)"),
+  runs: integer("Number of runs of each scope (default without --minutes: 100)", 1),
+  minutes,
+  seed,
+  shrinkSeconds,
+  lostResponses: toggle("Also lose the responses to requests that have taken effect")
+}
+export type DesignFlags = ValuesOf<typeof designFlags>
 
 const { allow, cluster, destination, environment, expect, filename, from, helmTimeout, kustomize } = manifestsFlags
 const { namespace, properties, release, secretValues, set, source, values } = manifestsFlags

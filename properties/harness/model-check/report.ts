@@ -3,12 +3,16 @@ import { abstractions } from "#model/composition/scope.ts"
 import { count, plural } from "#properties/harness/engine/counts.ts"
 import { type Claim, type Finding, findingOf, listed, type Report } from "#properties/harness/engine/report/report.ts"
 import { render, type Verdict } from "#properties/harness/engine/search.ts"
+import type { Replayed } from "#properties/harness/model-check/confirmation.ts"
 import type { RuleReport } from "#properties/harness/model-check/rule-scopes.ts"
+import { idleReasons, stepsText } from "#properties/harness/model-check/step-counts.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
 export interface Searched extends RuleReport {
   /** `page` is the file in which the viewer shows the counterexample. */
-  readonly verdicts: ReadonlyArray<Verdict & { readonly page?: string | undefined }>
+  readonly verdicts: ReadonlyArray<
+    Verdict & { readonly page?: string | undefined; readonly replay?: Replayed | undefined }
+  >
   readonly seconds: number
   /** For a scope of the rules: what it is about, and its bounds. */
   readonly bounds?: string | undefined
@@ -20,7 +24,7 @@ export interface Searched extends RuleReport {
 const words = { holds: "held", broken: "violated", unknown: "inconclusive" } as const
 
 /** Two scopes may have a property with the same id. */
-export const qualifiedId = (scope: string, { id }: Verdict): string =>
+export const qualifiedId = (scope: string, { id }: Pick<Verdict, "id">): string =>
   id.startsWith(`${scope}.`) ? id : `${scope}.${id}`
 
 const scopeFact = (searched: Searched): Fact => {
@@ -40,6 +44,7 @@ const scopeFact = (searched: Searched): Fact => {
     parts.join("; "),
     ...(bounds === undefined ? [] : [bounds]),
     ...(searched.replacedRules ?? []),
+    ...(searched.activity === undefined ? [] : [stepsText(searched.activity)]),
     ...lines
   ]
 }
@@ -60,7 +65,7 @@ const findingsOf = ({ scope, verdicts }: Searched): ReadonlyArray<Finding> =>
   verdicts
     .filter(({ verdict }) => verdict === "broken")
     .map((verdict) => {
-      const { counterexample, page, says } = verdict
+      const { counterexample, page, replay, says } = verdict
       const kind = verdict.kind === "leadsTo" ? "liveness" : "safety"
       const path = counterexample?.problem ?? `a counterexample in the scope ${scope}`
       const found = counterexample === undefined ? "no reachable state satisfies it" : path
@@ -81,6 +86,8 @@ const findingsOf = ({ scope, verdicts }: Searched): ReadonlyArray<Finding> =>
           counterexample === undefined || counterexample.problem !== undefined
             ? []
             : ["Changes of state:", render(counterexample).trimEnd()],
+        details: listed("Simulator", replay === undefined ? [] : [`${replay.outcome}: ${replay.message}`]),
+        trace: replay?.trace,
         page
       }
     })
@@ -93,6 +100,9 @@ export const modelReport = (searched: ReadonlyArray<Searched>, file: string | un
   const ofIneffective = searched.flatMap(({ ineffective = [], scope }) =>
     ineffective.map((name) => `the replaced condition ${name} changes no step in the scope ${scope}`)
   )
+  const ofIdle = searched.flatMap(({ activity, complete, scope }) =>
+    activity !== undefined && complete ? idleReasons(scope, activity, "in any state") : []
+  )
   const exception = searched.some(({ replacedRules = [] }) => replacedRules.length > 0)
     ? ["a replaced condition takes precedence over these"]
     : []
@@ -101,7 +111,8 @@ export const modelReport = (searched: ReadonlyArray<Searched>, file: string | un
     findings,
     undecided: [
       ...(isUndecided ? [`the search could not decide ${plural(unknown, "property", "properties")}`] : []),
-      ...ofIneffective
+      ...ofIneffective,
+      ...ofIdle
     ],
     facts: [
       ...searched.map(scopeFact),

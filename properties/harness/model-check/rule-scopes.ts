@@ -6,10 +6,12 @@ import type { Sliced } from "#properties/harness/engine/processes/slices.ts"
 import type { Counterexample, Report, Verdict } from "#properties/harness/engine/search.ts"
 import {
   type RuleSearchOptions,
+  type RuleVerdict,
   type RuleViolation,
   searchRules
 } from "#properties/harness/engine/search/composition.ts"
 import { pathStepText } from "#properties/harness/engine/search/composition/turns.ts"
+import { type Activity, activityOf } from "#properties/harness/model-check/step-counts.ts"
 
 /** One list may be missing, so that the validation can name it. */
 export const isRuleScope = (value: unknown): value is RuleScope => {
@@ -69,12 +71,15 @@ const compared = (mover: Mover, effective: Set<string>): Mover => {
 export interface RuleReport extends Report {
   /** The replaced conditions that changed no step of a complete search, which therefore says nothing about them. */
   readonly ineffective?: ReadonlyArray<string>
+  readonly activity?: Activity
+  /** The verdicts with a path. */
+  readonly found?: ReadonlyArray<RuleVerdict> | undefined
 }
 
 export function* searchRuleScope(scope: RuleScope, options: RuleSearchOptions): Sliced<RuleReport> {
   const effective = new Set<string>()
   const movers = scope.movers.map((mover) => compared(mover, effective))
-  const { end, states, transitions, verdicts } = yield* searchRules({ ...scope, movers }, options)
+  const { end, states, steps, transitions, verdicts } = yield* searchRules({ ...scope, movers }, options)
   const complete = end === "complete"
   const described = verdicts.map(({ premises, property, violation }): Verdict => {
     const { id, says } = property
@@ -85,7 +90,17 @@ export function* searchRuleScope(scope: RuleScope, options: RuleSearchOptions): 
       ? { ...known, verdict: premises > 0 ? "holds" : "unknown", premises }
       : { ...known, verdict: "unknown" }
   })
-  const report = { scope: scope.name, states, transitions, cut: 0, tables: {}, verdicts: described, complete }
+  const report = {
+    scope: scope.name,
+    states,
+    transitions,
+    cut: 0,
+    tables: {},
+    verdicts: described,
+    complete,
+    activity: activityOf(scope, steps),
+    found: verdicts.filter(({ violation }) => violation !== undefined)
+  }
   const replaced = new Set(movers.flatMap((mover) => Object.keys(mover.replaced?.conditions ?? {})))
   const ineffective = [...replaced].filter((name) => !effective.has(name))
   return complete && ineffective.length > 0 ? { ...report, ineffective } : report

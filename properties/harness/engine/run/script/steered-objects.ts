@@ -18,6 +18,9 @@ export interface Attempt {
   readonly sender: string
 }
 
+/** Gives a new object a label, so that it is steered like a target. */
+export type LabelOfNew = (object: ApiObject) => string | undefined
+
 type Counts = Readonly<Record<string, unknown>>
 
 const hasCounts = (found: Counts | undefined, wanted: Counts = {}): boolean =>
@@ -33,13 +36,15 @@ export class SteeredObjects {
   readonly #bySlot = new Map<string, string>()
   /** By label. Null stands for an object that has been deleted. */
   readonly #stored = new Map<string, ApiObject | null>()
+  readonly #labelOfNew: LabelOfNew
 
-  constructor(targets: ReadonlyArray<Target>) {
+  constructor(targets: ReadonlyArray<Target>, labelOfNew: LabelOfNew = () => undefined) {
+    this.#labelOfNew = labelOfNew
     this.#targets = new Set(targets.map(({ kind, name, namespace }) => slotOf(kind, namespace, name)))
   }
 
   /** Undefined for an object that is not steered. */
-  labelOf({ metadata }: ApiObject): string | undefined {
+  labelOf({ metadata }: { readonly metadata: { readonly uid: string } }): string | undefined {
     return this.#byUid.get(metadata.uid)
   }
 
@@ -48,7 +53,8 @@ export class SteeredObjects {
     const slot = slotOf(object.kind, namespace, name)
     if (type === "object.created") {
       const owner = object.kind === "Pod" || object.kind === "ReplicaSet" ? this.#ownerOf(object) : undefined
-      if (this.#targets.has(slot)) this.#byUid.set(uid, name)
+      const own = this.#targets.has(slot) ? name : this.#labelOfNew(object)
+      if (own !== undefined) this.#byUid.set(uid, own)
       else if (owner !== undefined) this.#byUid.set(uid, this.#labels.add(owner, object))
     }
     const label = this.#byUid.get(uid)

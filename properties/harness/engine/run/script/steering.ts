@@ -4,6 +4,7 @@
  * the way of its own sender's turn.
  */
 import { Effect } from "effect"
+import type { Client } from "#impl/client.ts"
 import type { Parts } from "#impl/cluster.ts"
 import type { Slot } from "#impl/controllers/daemon-set/changes.ts"
 import { victims } from "#impl/controllers/replica-set/ranking.ts"
@@ -20,10 +21,39 @@ import { isChange } from "#properties/framework/history.ts"
 import { turnText } from "#properties/harness/engine/run/script/narration.ts"
 import { ownerLabelOf } from "#properties/harness/engine/run/script/object-labels.ts"
 import type { Ending } from "#properties/harness/engine/run/script/stage.ts"
-import { type Attempt, SteeredObjects } from "#properties/harness/engine/run/script/steered-objects.ts"
+import { type Attempt, type LabelOfNew, SteeredObjects } from "#properties/harness/engine/run/script/steered-objects.ts"
 
 type Steer = StepOf<"steer">
 type Crash = (process: string, restart_ms: number) => void
+
+/** A turn that the caller takes itself. `take` gives the reason if it fails. */
+export interface OwnTurn<Services = Client> extends Pick<Turn, "lacks"> {
+  readonly do: "own"
+  /** The component whose caches `lacks` is about. */
+  readonly component?: string
+  readonly take: Effect.Effect<string | undefined, never, Services>
+}
+
+interface Turns<Services = unknown> extends Pick<Steer, "ignoresLoad"> {
+  readonly turns: ReadonlyArray<Turn | OwnTurn<Services>>
+}
+
+export interface Miss {
+  readonly position: number
+  readonly reason: string
+}
+
+/** For the replay of a user's design. */
+interface Extension {
+  readonly labelOf?: LabelOfNew
+  /** True for a process whose requests are never held back. */
+  readonly isFree?: (process: string) => boolean
+}
+
+const componentOf = (turn: Turn | OwnTurn<unknown>): string => {
+  if (turn.do === "own") return turn.component ?? "controller-manager"
+  return turn.do === "bind" ? "scheduler" : "controller-manager"
+}
 
 /** Long enough for a commit to reach every cache. */
 const tick_ms = 100
@@ -43,11 +73,14 @@ export class Steering {
   readonly #objects: SteeredObjects
   /** Without an `evict` turn, a drain is not steered. */
   readonly #hasEvictions: boolean
+  readonly #isFreeProcess: (process: string) => boolean
+  /** The components whose watches may be held. */
+  readonly #components = new Set<string>(processes)
   #world!: World
   #crash!: Crash
   #gate!: RequestGate
   #isHolding = false
-  #step: Steer | undefined
+  #step: Turns | undefined
   /** The position of the current or next turn of the step. */
   #position = 0
   #turn: Turn | undefined
@@ -58,8 +91,12 @@ export class Steering {
   #instead: string | undefined
   #failures = 0
 
-  constructor(steps: ReadonlyArray<Steer>) {
-    this.#objects = new SteeredObjects(steps.flatMap(({ targets }) => targets))
+  constructor(steps: ReadonlyArray<Steer>, { isFree = () => false, labelOf }: Extension = {}) {
+    this.#isFreeProcess = isFree
+    this.#objects = new SteeredObjects(
+      steps.flatMap(({ targets }) => targets),
+      labelOf
+    )
     this.#hasEvictions = steps.some(({ turns }) => turns.some((turn) => turn.do === "evict"))
     const maySync = (object: ApiObject): boolean =>
       this.#isFree(object) || this.#objects.labelOf(object) === syncOf(this.#turn)
@@ -113,11 +150,36 @@ export class Steering {
     for (const request of this.#gate.held) request.release()
   }
 
+  /** Undefined for an object that is not steered. */
+  labelOf(uid: string): string | undefined {
+    return this.#objects.labelOf({ metadata: { uid } })
+  }
+
+  /** Sends on the requests that are about this object. */
+  admitAllFor(label: string): void {
+    for (const held of this.#gate.held) {
+      if (this.#attemptOf(held.request, held.process)?.turn.object === label) held.release()
+    }
+  }
+
   /** A turn that does not happen within `limit_ms` ends the steering, and leaves the run inconclusive. */
   follow(step: Steer, limit_ms: number): Effect.Effect<Ending> {
+    return Effect.map(this.followTurns<never>(step, limit_ms), (miss): Ending => {
+      if (miss === undefined) {
+        return { outcome: "ok", ...(this.#failures > 0 && { message: `failed requests: ${this.#failures}` }) }
+      }
+      const turn = `turn ${miss.position + 1}, in which ${turnText(step.turns[miss.position]!)}`
+      const message = `the simulator did not take ${turn}${this.#insteadText}`
+      return { outcome: "unsettled", message, unexercised: message }
+    })
+  }
+
+  /** The first turn that is missed ends the steering. */
+  followTurns<Services>(step: Turns<Services>, limit_ms: number): Effect.Effect<Miss | undefined, never, Services> {
     return Effect.gen({ self: this }, function* () {
       this.hold()
       this.#step = step
+      for (const turn of step.turns) this.#components.add(componentOf(turn))
       this.#revisions = []
       this.#failures = 0
       for (const [position, turn] of step.turns.entries()) {
@@ -125,21 +187,30 @@ export class Steering {
         this.#revisions[position] = this.#revision
         this.#holdWatches()
         yield* Effect.sleep(tick_ms)
-        const taken = turn.do === "crash" ? this.#restart(`${turn.object}/0`) : this.#take(turn, limit_ms)
-        if (yield* taken) continue
+        const reason = yield* turn.do === "own" ? turn.take : this.#takeOrExplain(turn, limit_ms)
+        if (reason === undefined) continue
         this.release()
-        const instead = this.#instead === undefined ? "" : `; instead, ${this.#instead}`
-        const message = `the simulator did not take turn ${position + 1}, in which ${turnText(turn)}${instead}`
-        return { outcome: "unsettled", message, unexercised: message } as const
+        return { position, reason }
       }
       this.#step = undefined
       this.#holdWatches()
-      return { outcome: "ok", ...(this.#failures > 0 && { message: `failed requests: ${this.#failures}` }) } as const
+      return undefined
     })
   }
 
+  get #insteadText(): string {
+    return this.#instead === undefined ? "" : `; instead, ${this.#instead}`
+  }
+
+  #takeOrExplain(turn: Turn, limit_ms: number): Effect.Effect<string | undefined> {
+    const taken = turn.do === "crash" ? this.restart(`${turn.object}/0`) : this.#take(turn, limit_ms)
+    return Effect.map(taken, (isTaken) =>
+      isTaken ? undefined : `it does not happen that ${turnText(turn)}${this.#insteadText}`
+    )
+  }
+
   /** The requests that the process has had to hold back end with it. */
-  #restart(process: string): Effect.Effect<boolean> {
+  restart(process: string): Effect.Effect<boolean> {
     this.#crash(process, restart_ms)
     for (const request of this.#gate.held.filter((held) => held.process === process)) request.fail()
     return Effect.as(Effect.sleep(2 * restart_ms), true)
@@ -174,7 +245,7 @@ export class Steering {
   #attemptOf(request: Request, process: string): Attempt | undefined {
     const attempt = this.#objects.attemptOf(request, process)
     const isSteered = attempt?.turn.do === "evict" ? this.#hasEvictions : !process.startsWith("user/")
-    return isSteered ? attempt : undefined
+    return isSteered && !this.#isFreeProcess(process) ? attempt : undefined
   }
 
   #isFree(object: ApiObject): boolean {
@@ -193,16 +264,16 @@ export class Steering {
 
   /** Of the pods that tie, the one with the earliest turn is deleted first. */
   #victimOrder(pods: ReadonlyArray<ApiObject>): ReadonlyArray<string> {
-    const turns = this.#step?.turns.slice(this.#position).filter((turn) => turn.do === "delete") ?? []
+    const turns = this.#step?.turns.slice(this.#position).filter((turn): turn is Turn => turn.do === "delete") ?? []
     return turns.flatMap((turn) => pods.find((pod) => this.#objects.labelOf(pod) === turn.object)?.metadata.uid ?? [])
   }
 
   /** Withholds from each process the events that one of its later turns must not have observed. */
   #holdWatches(): void {
     const later = this.#step?.turns.slice(this.#position) ?? []
-    for (const component of processes) {
+    for (const component of this.#components) {
       const limits = new Map<string, number>()
-      for (const { lacks = {} } of later.filter((turn) => (turn.do === "bind") === (component === "scheduler"))) {
+      for (const { lacks = {} } of later.filter((turn) => componentOf(turn) === component)) {
         for (const [resource, number] of Object.entries(lacks)) {
           const revision = this.#revisions[number - 1]
           if (revision === undefined) continue

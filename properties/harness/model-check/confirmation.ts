@@ -1,0 +1,35 @@
+/** Replays the counterexample of a user's scope in the simulator, and says what came of it. */
+import type { RuleScope } from "#model/composition/scope.ts"
+import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
+import { runYielding } from "#properties/harness/engine/processes/slices.ts"
+import type { RuleVerdict } from "#properties/harness/engine/search/composition.ts"
+import { replay } from "#properties/harness/model-check/simulation/replay.ts"
+import { whyNotSimulated } from "#properties/harness/model-check/simulation/topology.ts"
+import { writeRun } from "#properties/harness/model-check/simulation/trace.ts"
+
+export interface Replayed {
+  readonly outcome: "confirmed" | "not confirmed" | "not replayed"
+  /** The simulator's own violation, where the run differs from the path, or why there is no run. */
+  readonly message: string
+  readonly trace?: string | undefined
+  readonly page?: string | undefined
+}
+
+/** `id` names the files. */
+export const replayed = async (
+  scope: RuleScope,
+  { property, violation }: RuleVerdict,
+  id: string,
+  { out, progress, signal }: ModeContext
+): Promise<Replayed> => {
+  const ofProperty = property.kind === "decision" ? "only the search judges a property of this kind" : undefined
+  const obstacle = whyNotSimulated(scope) ?? ofProperty
+  if (obstacle !== undefined) return { outcome: "not replayed", message: obstacle }
+  progress.update(1, `replaying ${id}`)
+  const { difference, isConfirmed, simulation } = await runYielding(replay(scope, property, violation!, signal))
+  const files = writeRun(simulation, { id, out, why: `plimsoll model-check replayed a counterexample of ${id}` })
+  if (!isConfirmed) return { outcome: "not confirmed", message: difference!, ...files }
+  const { problem } = simulation.monitor.violation!
+  const message = difference === undefined ? problem : `${problem}; the run left the path ${difference}`
+  return { outcome: "confirmed", message, ...files }
+}

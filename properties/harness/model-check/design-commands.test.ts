@@ -1,0 +1,67 @@
+/** `model-check --file` and `check --file` on users' designs. */
+import { readFileSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, it } from "vitest"
+import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { inProcess, newDirectory } from "#properties/testing/cli.ts"
+
+const fixture = (name) => packageFile(`traces/fixtures/designs/${name}.js`)
+const example = (name) => packageFile(`examples/scope/${name}.ts`)
+const run = (command, file, ...flags) => inProcess(command, "--file", file, ...flags, "--out", newDirectory())
+
+it.each([
+  ["stays", "stays", 1, /Simulator +confirmed/],
+  ["evict", "stale", 0, /^held/m],
+  ["swap", "plain", 0, /^held/m],
+  ["claim-lag", "claim", 1, /Simulator +confirmed/],
+  ["idle", "idle", 5, /the agent has no step in any state/]
+])("model-check --file %s --scope %s", async (name, scope, status, text) => {
+  const ended = await run("model-check", fixture(name), "--scope", scope)
+  expect(ended.stdout + ended.stderr).toMatch(text)
+  expect(ended.status).toBe(status)
+})
+
+/** A scope without imports, which loads quickly. */
+const fileWith = (fields) => {
+  const file = join(newDirectory(), "scope.js")
+  const holds = '{ id: "p", says: "p", kind: "always", problem: () => undefined }'
+  const defaults = `name: "s", says: "s", objects: [], movers: [], sequences: [], properties: [${holds}]`
+  writeFileSync(file, `const never = () => []\nexport const scope = { ${defaults}, ${fields} }`)
+  return file
+}
+
+it.each([
+  ["sequences: [[never]]", 5, "sequences[0][0] has no step"],
+  ["sequences: [[never]], idle: [never]", 0, "steps: sequences[0][0] 0"],
+  ['idle: ["nobody"]', 64, "idle[0] is neither"],
+  ["sequences: [[async () => []]]", 64, "sequences[0][0] returned a promise"],
+  [
+    'properties: [{ id: "gets-pod", kind: "leadsTo", from: () => true, to: () => [] }]',
+    64,
+    "to of gets-pod returned an array"
+  ],
+  ['properties: [{ id: "p", kind: "eventually", problem: () => false }]', 64, "problem of p returned false"]
+])("a scope with %s", async (fields, status, text) => {
+  for (const [command, ...flags] of [["model-check"], ["check", "--runs", "1"]]) {
+    const ended = await run(command, fileWith(fields), ...flags)
+    expect(ended.stdout + ended.stderr).toContain(text)
+    expect(ended.status).toBe(status)
+  }
+})
+
+it("a campaign finds and shrinks a race, and its command repeats the run byte for byte", async () => {
+  const found = await run("check", example("claim-protection"), "--seed", "1", "--runs", "40", "--json")
+  const [finding, other] = JSON.parse(found.stdout).report.findings
+  expect([found.status, finding.property, other]).toEqual([1, "broken.claim-kept", undefined])
+  expect(finding.steps.filter((step) => step.includes("fault:"))).toEqual([expect.stringContaining("resource pods")])
+  const again = await inProcess(...finding.replay.split(" ").slice(2), "--json", "--out", newDirectory())
+  const [repeated] = JSON.parse(again.stdout).report.findings
+  expect(readFileSync(repeated.trace, "utf8")).toBe(readFileSync(finding.trace, "utf8"))
+  expect(await inProcess("show", finding.trace, "--why")).toMatchObject({ status: 0 })
+})
+
+it("a scope that replaces a rule is neither replayed nor run", async () => {
+  const args = [example("rules"), "--scope", "unprotected"]
+  expect((await run("model-check", ...args)).stdout).toMatch(/Simulator +not replayed: it replaces a built-in rule/)
+  expect(await run("check", ...args)).toMatchObject({ status: 64 })
+})

@@ -1,0 +1,61 @@
+/** The simulated cluster for a scope. It has the scope's nodes, and the controllers that its movers stand for. */
+import type { Mover } from "#model/composition/mover.ts"
+import type { RuleScope } from "#model/composition/scope.ts"
+import { builtInKind, definitions } from "#model/kinds/catalogue.ts"
+import type { Node } from "#model/objects/node.ts"
+import { zoneLabel } from "#model/objects/taints.ts"
+import type { Topology, Worker } from "#properties/harness/engine/generators/run-input.ts"
+import { isBuiltIn, simulatedControllers } from "#properties/harness/model-check/built-in-movers.ts"
+import type { Needs } from "#properties/harness/model-check/simulation/needs.ts"
+
+/** Without these no node becomes schedulable, and no pod is admitted. */
+const basicControllers = ["node-ipam-controller", "node-lifecycle", "serviceaccount-controller"]
+
+export const hasMover = ({ movers }: RuleScope, name: string): boolean =>
+  movers.some((mover) => isBuiltIn(mover) && mover.name === name)
+
+export const nodesOf = ({ objects }: RuleScope): ReadonlyArray<Node> =>
+  objects.filter((object) => object.kind === "Node")
+
+/** Why the simulator cannot run the scope. */
+export const whyNotSimulated = ({ movers, without }: RuleScope): string | undefined => {
+  if (without !== undefined || movers.some(({ replaced }) => replaced !== undefined)) {
+    return "it replaces a built-in rule, and the simulator has only Kubernetes' own"
+  }
+  if (movers.some((mover) => mover.of === "machines" && !isBuiltIn(mover))) return "machines are no API objects"
+  const unknown = movers.find((mover: Mover) => mover.chartSteps === undefined && !isBuiltIn(mover))
+  return unknown && `${unknown.name} is neither built in nor made by controller()`
+}
+
+const workerOf = ({ metadata: { labels = {}, name }, spec, status }: Node): Worker => ({
+  name,
+  zone: labels[zoneLabel] ?? "",
+  capacity: { cpu: "4", memory: "16Gi", ...status?.allocatable },
+  labels,
+  taints: (spec?.taints ?? []).map(({ effect, key, value = "" }) => ({ effect, key, value })) as Worker["taints"] &
+    object
+})
+
+export const topologyOf = (scope: RuleScope, needs: Needs, customControllers: ReadonlyArray<string>): Topology => {
+  const ofMovers = scope.movers.filter(isBuiltIn).flatMap(({ name }) => simulatedControllers[name] ?? [])
+  const optional = [definitions, ...needs.of("served")].filter((resource) => builtInKind(resource)?.isOptional)
+  return {
+    etcds: 1,
+    // A restarted process lists old objects only from another server's watch cache.
+    apiServers: scope.hasStaleRelist === true ? 2 : 1,
+    schedulers: hasMover(scope, "the scheduler") ? 1 : 0,
+    controllerManagers: 1,
+    store: "abstract",
+    leaderElect: false,
+    workers: nodesOf(scope).map(workerOf),
+    controllers: [...new Set([...basicControllers, ...ofMovers])],
+    disabled: ["kube-proxy"],
+    // The search has neither plugin.
+    disabledAdmissionPlugins: ["Priority", "StorageObjectInUseProtection"],
+    ...(!hasMover(scope, "the machine") && { nodeHeartbeat_s: 60 }),
+    hasFastPulls: true,
+    programs: [],
+    resources: optional as NonNullable<Topology["resources"]>,
+    customControllers
+  }
+}

@@ -1,0 +1,45 @@
+/** Writes the trace and the page of a simulated run of a scope. */
+import { refOf } from "#properties/framework/object-ref.ts"
+import type { Broken } from "#properties/harness/engine/check/violation.ts"
+import { headerOf } from "#properties/harness/engine/mode/checks.ts"
+import { writeText } from "#properties/harness/engine/report/outcome.ts"
+import { type OutputDirectory, writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
+import type { Finding } from "#properties/harness/engine/report/report.ts"
+import { writePageBeside } from "#properties/harness/engine/report/write-pages.ts"
+import { claimKindOf } from "#properties/harness/model-check/rule-scopes.ts"
+import type { Simulation } from "#properties/harness/model-check/simulation/simulation.ts"
+import { make as makeRecorder } from "#traces/recorder.ts"
+
+/** The run's violation under this id, if it has one. */
+export const brokenIn = ({ lines, monitor, violating }: Simulation, id: string): Broken | undefined => {
+  if (monitor.violation === undefined) return undefined
+  const { problem, property } = monitor.violation
+  const { says } = property
+  const object = violating && refOf(violating.object)
+  return {
+    kind: claimKindOf(property) === "leadsTo" ? "liveness" : "safety",
+    id,
+    says,
+    property: says,
+    invariants: [],
+    objects: object === undefined ? [] : [{ ...object, kind: object.kind.split(".")[0]! }],
+    expected: says,
+    found: problem,
+    message: problem,
+    at_ms: lines.at(-1)!.at_ms,
+    ...(violating && { line: violating.line })
+  }
+}
+
+/** The trace has no input, because the run depends on the scope's code. `why` says how it came about. */
+export const writeRun = (
+  simulation: Simulation,
+  { id, out, why }: { readonly id: string; readonly out: OutputDirectory; readonly why: string }
+): Pick<Finding, "page" | "trace"> => {
+  const recorder = makeRecorder()
+  for (const line of simulation.lines) recorder.line(line)
+  const { input: _, ...header } = headerOf(simulation.input, brokenIn(simulation, id), { why })
+  const file = out.pathsFor(id).trace
+  const trace = writtenIfPossible(file, () => writeText(file, recorder.trace(header)))
+  return { trace, page: trace && writePageBeside(trace).page }
+}
