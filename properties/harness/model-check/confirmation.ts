@@ -3,7 +3,7 @@ import type { RuleScope } from "#model/composition/scope.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { runYielding } from "#properties/harness/engine/processes/slices.ts"
 import type { RuleVerdict } from "#properties/harness/engine/search/composition.ts"
-import { replay } from "#properties/harness/model-check/simulation/replay.ts"
+import { type Replay, replay } from "#properties/harness/model-check/simulation/replay.ts"
 import { whyNotSimulated } from "#properties/harness/model-check/simulation/topology.ts"
 import { writeRun } from "#properties/harness/model-check/simulation/trace.ts"
 
@@ -26,7 +26,14 @@ export const replayed = async (
   const obstacle = whyNotSimulated(scope) ?? ofProperty
   if (obstacle !== undefined) return { outcome: "not replayed", message: obstacle }
   progress.update(1, `replaying ${id}`)
-  const { difference, isConfirmed, simulation } = await runYielding(replay(scope, property, violation!, signal))
+  let played: Replay
+  try {
+    played = await runYielding(replay(scope, property, violation!, signal))
+  } catch (error) {
+    // The search's result must not be lost.
+    return { outcome: "not replayed", message: `the simulator cannot build its cluster: ${String(error)}` }
+  }
+  const { difference, isConfirmed, simulation } = played
   const files = writeRun(simulation, { id, out, why: `plimsoll model-check replayed a counterexample of ${id}` })
   if (!isConfirmed) return { outcome: "not confirmed", message: difference!, ...files }
   const { problem } = simulation.monitor.violation!

@@ -49,6 +49,11 @@ const searchOf = (file) => {
   }
 }
 
+const designOf = (scope) => ({
+  name: `check --file, the scope ${scope}`,
+  args: ["check", "--file", packageFile("examples/scope/operator.ts"), "--scope", scope, "--seed", "5", "--runs", "5"]
+})
+
 const storeWith = (...bugs) => ({
   name: `a store with the bugs [${bugs.join()}]`,
   args: "check --without etcd --clock real --case deleted-key --spec-url spec".split(" "),
@@ -59,6 +64,8 @@ const withVerdict = [
   ...invocations.filter(givesVerdict),
   searchOf("broken.yaml"),
   searchOf("fixed.yaml"),
+  designOf("broken"),
+  designOf("fixed"),
   storeWith(),
   storeWith("deletes-twice")
 ]

@@ -71,11 +71,18 @@ const ofCronJobs = (installation: Installation): ReadonlyArray<Tenant> =>
       return { name: nameOf(cronJob), installation, pods: [], sample, slots, count: parallelism }
     })
 
-const tenantsOf = (installation: Installation): ReadonlyArray<Tenant> => {
+const findTenants = (installation: Installation): ReadonlyArray<Tenant> => {
   const workloads = workloadsIn(installation).map((workload) => ofWorkload(installation, workload))
   const owned = new Set(workloads.flatMap(({ pods }) => pods))
   const others = ofKind(installation, "Pod").filter((pod) => !isOver(pod) && !owned.has(pod))
   return [...workloads, ...others.map((pod) => ofPod(installation, pod)), ...ofCronJobs(installation)]
+}
+
+const known = new WeakMap<Installation, ReadonlyArray<Tenant>>()
+
+const tenantsOf = (installation: Installation): ReadonlyArray<Tenant> => {
+  if (!known.has(installation)) known.set(installation, findTenants(installation))
+  return known.get(installation)!
 }
 
 /** With `later`, those of an upgrade to it. A tenant that the upgrade leaves alone occurs once. */

@@ -18,7 +18,10 @@ export const nodesOf = ({ objects }: RuleScope): ReadonlyArray<Node> =>
   objects.filter((object) => object.kind === "Node")
 
 /** Why the simulator cannot run the scope. */
-export const whyNotSimulated = ({ movers, without }: RuleScope): string | undefined => {
+export const whyNotSimulated = (scope: RuleScope): string | undefined => {
+  const { movers, without } = scope
+  const reserved = nodesOf(scope).find(({ metadata }) => /^(?:user|cp-\d+)$/.test(metadata.name))
+  if (reserved !== undefined) return `the simulator has a machine of its own named ${reserved.metadata.name}`
   if (without !== undefined || movers.some(({ replaced }) => replaced !== undefined)) {
     return "it replaces a built-in rule, and the simulator has only Kubernetes' own"
   }
