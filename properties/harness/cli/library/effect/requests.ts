@@ -1,6 +1,6 @@
 /** The requests of the `Cluster` service. Each is one step, which the API server answers in simulated time. */
 import { Effect } from "effect"
-import type { ApiError } from "#impl/client/errors.ts"
+import { type ApiError, messageOf } from "#impl/client/errors.ts"
 import type { DeleteOptions, Key, ListOptions } from "#impl/controller/custom/requests.ts"
 import type { PatchType } from "#impl/ports/api.ts"
 import type { ScriptObject, StepOf } from "#model/events/steps.ts"
@@ -90,6 +90,10 @@ const requestOf = (session: Session, verb: string, name: string, fields: Fields)
   return { verb, resource, ...fields, namespace: namespaced ? fields.namespace || scope.namespace : "" }
 }
 
+/** A test runner shows the message of an uncaught error, and the simulator's rejections have none. */
+const withMessage = (error: ApiError): ApiError =>
+  "status" in error ? Object.defineProperty(error, "message", { value: messageOf(error) }) : error
+
 export const requestsOf = (perform: Perform): Requests => {
   /** `fieldsOf` validates the arguments. */
   const send = (verb: string, resource: string, fieldsOf: () => Fields): Requested<never> => {
@@ -99,7 +103,7 @@ export const requestsOf = (perform: Perform): Requests => {
       )
     const read = (session: Session): Requested<never> => {
       const { response } = session
-      if (response._tag === "Failure") return Effect.fail(response.failure)
+      if (response._tag === "Failure") return Effect.fail(withMessage(response.failure))
       // No step needs the manifest of a pod, and an eviction returns no object.
       if (verb === "create" && resource !== "pods") session.onCreated(response.success as ScriptObject)
       // The simulator's processes share their objects, and the caller may change its own.
