@@ -28,7 +28,8 @@ export const releases = [
   { version: "0.2.0", commit: "f586f01a" },
   { version: "0.3.0", commit: "f3bad7f3" },
   { version: "0.4.0", commit: "2e1a0499" },
-  { version: "0.5.0", commit: "7246c98d" }
+  { version: "0.5.0", commit: "7246c98d" },
+  { version: "0.6.0", commit: "b3d64a60" }
 ] as const
 
 export const releaseFile = (commit: string, file: string): string =>

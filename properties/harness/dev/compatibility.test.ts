@@ -196,6 +196,12 @@ describe.each(sinceThird)("files of release $version", ({ commit }) => {
   })
 })
 
+it("a store's history of release 0.6.0 violates the same property", async () => {
+  const file = releaseFile("b3d64a60", "written/store-history.ndjson")
+  const { status, stdout } = await inProcess("judge", file, "--out", newDirectory())
+  expect([status, stdout]).toEqual([1, expect.stringContaining("store.write-conditional")])
+})
+
 describe("files of release 0.2.0", () => {
   const written = (file) => join(fixtures, "written", file)
 
