@@ -6,10 +6,11 @@ import { always, type Property, sometimes } from "#properties/framework/property
 export const properties: ReadonlyArray<Property> = [
   always("cloud-controller-manager.leader-holds-lease",
     "a cloud controller manager leads only after it was committed as the Lease's holder", [106],
-    leadsAsHolder("kube-system/cloud-controller-manager"), ["cloudManager.led"], { trust: "stated" }),
+    leadsAsHolder("kube-system/cloud-controller-manager"), ["cloudManager.led"],
+    { trust: "stated", needsAddonElections: true }),
   atOnce({ id: "cloud-controller-manager.leads-on-lease-acquired",
     says: "a cloud controller manager becomes leader exactly when it acquires the Lease",
-    trust: "stated",
+    trust: "stated", needsAddonElections: true,
     first: keyed("elector.acquired", (_event, { actor, entity }) =>
       actor.startsWith("cloud-controller-manager/") ? entity : undefined),
     second: keyed("cloudManager.led") }),

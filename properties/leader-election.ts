@@ -91,7 +91,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     matchesLease, ["leases.created", "leases.updated", "elector.acquired"], { trust: "stated" }),
   ofElectors(atOnce({ id: "leader-election.standby-competes",
     says: "a standby process starts competing for its Lease immediately",
-    trust: "stated",
+    trust: "stated", needsAddonElections: true,
     first: { ...keyed("controllerManager.started", itself), ...keyed("schedulerProcess.started", itself),
       ...keyed("cloudManager.started", itself) },
     // A storage driver emits no start event first.

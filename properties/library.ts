@@ -60,6 +60,7 @@ const judgeOptions: option.OptionTypes<JudgeOptions> = {
   skip: option.texts,
   allow: option.text,
   flags: option.texts,
+  covers: option.texts,
   ahead_ms: option.amount,
   rest_ms: option.amount
 }

@@ -110,6 +110,7 @@ export class Access {
       one.group === group && one.plural === plural && one.namespaced === (namespace !== ""))
     return resource && created(call, resource.group, resource.kind, (body) => reviewed(resource.kind, {
       spec: body.object("spec"), namespace, identity: this.#identities.get(user)!, policy: this.#policyOf(backend),
+      isReadOnly: backend.moveTo !== undefined,
       reviewToken: (token, audiences) => this.#tokens.review(backend, token, audiences)
     }))
   }

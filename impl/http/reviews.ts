@@ -24,6 +24,8 @@ export interface Review {
   readonly identity: Identity
   /** Undefined if every request is allowed. */
   readonly policy: Policy | undefined
+  /** True if the server refuses every write. */
+  readonly isReadOnly: boolean
   readonly reviewToken: (token: string, audiences?: ReadonlyArray<string>) => TokenStatus
 }
 
@@ -39,7 +41,9 @@ const actionIn = (spec: BodyFields): Action => {
     subresource: given.text("subresource"), namespace: given.text("namespace"), name: given.text("name") }
 }
 
-const accessStatus = ({ identity, namespace, policy, spec }: Review, kind: string): object => {
+const readVerbs = ["get", "list", "watch"]
+
+const accessStatus = ({ identity, isReadOnly, namespace, policy, spec }: Review, kind: string): object => {
   const user = kind === "SelfSubjectAccessReview" ? requesterOf(identity)
     : { name: spec.text("user"), groups: spec.texts("groups") }
   const [action, hasResource] = [actionIn(spec), spec.has("resourceAttributes")]
@@ -57,15 +61,17 @@ const accessStatus = ({ identity, namespace, policy, spec }: Review, kind: strin
         && invalidValue("spec.resourceAttributes.namespace", action.namespace, "must match metadata.namespace"))
   ].filter((cause) => cause !== false)
   if (causes.length > 0) throw new Refusal(invalidKind("", authorizationGroup, "", causes))
+  if (isReadOnly && !readVerbs.includes(action.verb)) return { allowed: false, reason: "this cluster is read-only" }
   const { allowed, reason } = policy === undefined ? { allowed: true, reason: "" } : authorize(policy, user, action)
   return { allowed, ...reason !== "" && { reason } }
 }
 
-const rulesStatus = ({ identity, policy, spec }: Review): object => {
+const rulesStatus = ({ identity, isReadOnly, policy, spec }: Review): object => {
+  const verbs = isReadOnly ? readVerbs : ["*"]
   const namespace = spec.text("namespace")
   if (namespace === "") throw invalidRequest("no namespace on request")
   const { error, rules } = policy !== undefined ? rulesOf(policy, requesterOf(identity), namespace) : { error: "",
-    rules: [{ verbs: ["*"], apiGroups: ["*"], resources: ["*"] }, { verbs: ["*"], nonResourceURLs: ["*"] }] }
+    rules: [{ verbs, apiGroups: ["*"], resources: ["*"] }, { verbs, nonResourceURLs: ["*"] }] }
   return {
     resourceRules: rules.filter(({ resources = [] }) => resources.length > 0),
     nonResourceRules: rules.filter(({ nonResourceURLs = [] }) => nonResourceURLs.length > 0),

@@ -9,6 +9,9 @@ import { certify, type KeyPair } from "#impl/http/certificates.ts"
 import { handlerOf } from "#impl/http/handler.ts"
 import { administratorName } from "#impl/http/tokens.ts"
 
+/** Of an HTTP/1.1 connection. Source: apiserver pkg/server/secure_serving.go IdleTimeout, v1.36. */
+const idleTimeout_ms = 90_000
+
 const loopback = "127.0.0.1"
 
 /** The certificates and the key are in PEM. */
@@ -63,6 +66,7 @@ export const listen = async (port: number, options: ListenOptions = {}): Promise
   // The handshake accepts any client certificate, so that an invalid one gets a Status.
   const server = createSecureServer({ cert, key, allowHTTP1: true, maxSessionMemory: 256,
     ca: clientAuthority ?? authority!.cert, requestCert: true, rejectUnauthorized: false })
+  Object.assign(server, { keepAliveTimeout: idleTimeout_ms })
   const sockets = new Set<Socket>()
   server.on("connection", (socket: Socket) => {
     sockets.add(socket.setNoDelay().on("close", () => sockets.delete(socket)))

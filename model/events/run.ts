@@ -60,6 +60,8 @@ export const RunEvent = [
     controllers: Schema.optionalKey(Schema.Array(Schema.String)),
     /** The component that is not started, because an external process takes its place. */
     replaced: Schema.optionalKey(Schema.Literals(replacedValues)),
+    /** The Kubernetes release of that process, such as "1.34", if it is known. */
+    release: Schema.optionalKey(Schema.String),
     /** Present if the cluster has only what this component needs. */
     rig: Schema.optionalKey(Schema.Literals(rigs)),
     /** The admission plugins that were switched off for this run, if any. */

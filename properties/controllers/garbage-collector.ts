@@ -36,6 +36,7 @@ const checks: ReadonlyArray<Property> = sharing({ renewals: "none" }, [
   }),
   prompt(collector, {
     id: "garbage-collector.owner-finalized",
+    acrossNamespaces: true,
     aliases: ["garbage-collector.finalizer-removal-retried", "garbage-collector.finalizer-removal-reported"],
     says: "the garbage collector removes its finalizer within seconds, unless a terminating dependent blocks the owner",
     invariants: [95, 96],
@@ -43,6 +44,7 @@ const checks: ReadonlyArray<Property> = sharing({ renewals: "none" }, [
   }),
   settled(collector, {
     id: "garbage-collector.converges",
+    acrossNamespaces: true,
     says: "at quiescence no object refers to a deleted owner, or waits only for the garbage collector",
     invariants: [94]
   })

@@ -38,11 +38,28 @@ const contentOf = (
       .map((object) => ({ resource, name: object.metadata.name, isTerminating: hasDeletionTimestamp(object) }))
   })
 
+/** Source: pkg/controller/namespace/deletion/status_condition_utils.go, v1.36. */
+const conditionsOfContent = [
+  "NamespaceContentRemaining",
+  "NamespaceFinalizersRemaining",
+  "NamespaceDeletionContentFailure",
+  "NamespaceDeletionDiscoveryFailure",
+  "NamespaceDeletionGroupVersionParsingFailure"
+]
+
+/** Only a simulated run covers every resource. For another input, the conditions say whether any content is left. */
+const uncoveredContent = ({ status }: Namespace, { coverage }: History): ReadonlyArray<Content> => {
+  if (coverage.isComplete || !conditionsOfContent.some((type) => isTrue(status.conditions, type))) return []
+  return [{ resource: "unknown", name: "unknown", isTerminating: true }]
+}
+
 /** No event shows a list's items. It has every existing object that is older than the deletion or than the sync. */
 const viewOf = (caches: Stored, cached: Namespace, origin: Origin<Write>): View => {
   const { history, line, sync } = origin
   if (line === undefined) {
-    const content = hasDeletionTimestamp(cached) ? contentOf(caches, cached, () => true) : []
+    const content = hasDeletionTimestamp(cached)
+      ? [...contentOf(caches, cached, () => true), ...uncoveredContent(cached, history)]
+      : []
     return { namespace: cached, content, hasFailedRequest: false }
   }
   const namespace = liveIn(caches, origin, "namespaces", cached.metadata.name) ?? cached

@@ -1,6 +1,7 @@
 /**
- * The state that all properties share. It answers three questions:
+ * The state that all properties share. It answers four questions:
  * - what is true: `now`, `at`, `changes`, `containers`, `processes`, `holders`, `faults`, `faultFree`, `requests`;
+ * - what the input shows at all: `covers`, `coverage`;
  * - what an actor has observed: `view`, `informers`, `origins`, and without its own events `views`;
  * - when a component was able to work: `able`, `backoffs`.
  *
@@ -21,12 +22,14 @@ import { Changes } from "#properties/framework/history/changes.ts"
 import { ClientViews } from "#properties/framework/history/client-views.ts"
 import { CommittedSets } from "#properties/framework/history/committed-sets.ts"
 import { Containers } from "#properties/framework/history/containers.ts"
+import { Coverage } from "#properties/framework/history/coverage.ts"
 import { Holders } from "#properties/framework/history/holders.ts"
 import { Informers } from "#properties/framework/history/informers.ts"
 import { limits, type Limits } from "#properties/framework/history/limits.ts"
 import { type Moment, Now } from "#properties/framework/history/versioned.ts"
 import { Origins } from "#properties/framework/history/origins.ts"
 import { Processes } from "#properties/framework/history/processes.ts"
+import { ReportedEvents } from "#properties/framework/history/reported-events.ts"
 import { Requests } from "#properties/framework/history/requests.ts"
 import { Store, type Stored } from "#properties/framework/history/store.ts"
 import { Programs } from "#properties/framework/history/programs.ts"
@@ -92,6 +95,8 @@ export class History {
   readonly origins = new Origins(this.#now)
   readonly able = new Able(this.#now, this)
   readonly programs = new Programs()
+  readonly coverage: Coverage
+  readonly reportedEvents = new ReportedEvents()
   readonly requests: Requests
   readonly views: ClientViews
   #heard = 0
@@ -107,6 +112,8 @@ export class History {
   /** The Unix time at which `at_ms` is 0. */
   epoch_ms = epoch_ms
   nodeLimits: NodeLimits = lowNodeLimits
+  /** The Kubernetes release of the real components, such as "1.34", if it is known. */
+  release: string | undefined = undefined
 
   /** The ids of the properties that are not checked, because their component does not run. */
   leftOut: ReadonlySet<string> = new Set()
@@ -114,8 +121,9 @@ export class History {
   /** When the recording ended, once it has; undefined during a simulated run. See history/deadlines.ts. */
   end_ms: number | undefined = undefined
 
-  constructor(given: Readonly<Limits> = limits) {
+  constructor(given: Readonly<Limits> = limits, coverage = new Coverage()) {
     this.limits = given
+    this.coverage = coverage
     const { able, backoffs, faults, changes, containers, holders, informers, processes } = this
     this.#add(this.origins)
     this.#add(this.programs)
@@ -136,6 +144,11 @@ export class History {
   /** The simulated time of the current event, or of the current check at quiescence. */
   get at_ms(): number {
     return this.#now.at_ms
+  }
+
+  /** True if an object of the resource that `now` lacks does not exist. Without a namespace, in all namespaces. */
+  covers(resource: string, namespace?: string): boolean {
+    return this.coverage.covers(resource, namespace, this.#now.at_ms)
   }
 
   #add(part: Part): void {
@@ -183,6 +196,7 @@ export class History {
       this.endpointsPerSlice_max = line.event.endpointsPerSlice_max ?? endpoints_max
       this.epoch_ms = line.event.epoch_ms ?? epoch_ms
       this.nodeLimits = line.event.nodeLimits ?? lowNodeLimits
+      this.release = line.event.release
       if (terminatedPods_max !== undefined) this.limits = { ...this.limits, terminatedPods_max }
       if (nodeHeartbeat_s !== undefined) {
         this.heartbeats = heartbeatsEvery(nodeHeartbeat_s)
@@ -190,6 +204,10 @@ export class History {
       }
     }
     this.asOf(line)
+    if (!this.coverage.isComplete) {
+      this.coverage.onEvent(line)
+      this.reportedEvents.onEvent(line)
+    }
     const parts = this.#byType.get(line.event.type)
     // Most event types have no subscriber here.
     if (parts !== undefined) for (let i = 0; i < parts.length; i++) parts[i]!.onEvent(line)

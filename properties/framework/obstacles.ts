@@ -6,6 +6,7 @@
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import type { History } from "#properties/framework/history.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
+import { firstObstacle } from "#properties/framework/obstacles/coverage.ts"
 import { toCreation, toWrite } from "#properties/framework/obstacles/creation.ts"
 import type { Obstacle } from "#properties/framework/obstacles/obstacle.ts"
 import { toRemoval, toStart } from "#properties/framework/obstacles/pods.ts"
@@ -28,8 +29,7 @@ export const obstacleTo = (
   history: History,
   now: Stored = history.now,
   changes?: ReadonlyArray<Change>
-): Obstacle<never> | undefined =>
-  obstacles[step].find(({ applies }) => applies(subject as never, { history, now, changes }))
+): Obstacle<never> | undefined => firstObstacle(obstacles[step], subject as never, { history, now, changes })
 
 /** The obstacle that may have caused the failure. A quota, for example, does not explain an invalid object. */
 export const obstacleBehind = (
@@ -37,10 +37,10 @@ export const obstacleBehind = (
   step: Step,
   subject: ApiObject,
   history: History
-): Obstacle<never> | undefined =>
-  obstacles[step]
-    .filter(({ mayInvalidate }) => mayInvalidate === true || failure?.isInvalid !== true)
-    .find(({ applies }) => applies(subject as never, { history, now: history.now }))
+): Obstacle<never> | undefined => {
+  const possible = obstacles[step].filter(({ mayInvalidate }) => mayInvalidate === true || failure?.isInvalid !== true)
+  return firstObstacle(possible, subject as never, { history, now: history.now })
+}
 
 /** True if an object that an obstacle to the step reads has changed since that time. */
 export const mayHaveEnded = (step: Step, { metadata }: ApiObject, { now }: History, since_ms: number): boolean => {

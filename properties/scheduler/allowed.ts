@@ -138,6 +138,7 @@ const describe = ({ write }: Decision, problem: string): string => {
 }
 
 const binding = (rule: Rule<"pod.bound">): Property => checked("pod.bound", rule)
+const bindingBesideAllPods = (rule: Rule<"pod.bound">): Property => ({ ...binding(rule), acrossNamespaces: true })
 const isOnSameNode = (_: Pod, other: Pod, node: string): boolean => nodeOf(other) === node
 const ofVolumes: ReadonlyArray<Need> = ["persistentvolumeclaims", "persistentvolumes"]
 
@@ -193,7 +194,7 @@ const nodeFilters: ReadonlyArray<Property> = [
 ]
 
 /** A simulated cycle has one view, in which the properties above check the same. */
-export const boundNodeIsFeasible: Property = binding({
+export const boundNodeIsFeasible: Property = bindingBesideAllPods({
   id: "bound-node-feasible",
   says: "in one view, the node of a binding exists, matches the pod and has capacity for it",
   invariants: [53, 65],
@@ -215,7 +216,7 @@ const interPodFilters: ReadonlyArray<Property> = [
         .some((other) => isPlaced(other) && isAvoidedBy(pod, other, anyNamespace)),
     search: besideCounted((pod, other) => avoidEachOther(pod, other, anyNamespace))
   }),
-  binding({
+  bindingBesideAllPods({
     id: "pod-affinity-respected",
     says:
       "the scheduler binds a pod only to a domain that has the pods of its required affinity, " +

@@ -124,6 +124,7 @@ export const scheduler: Component<View, Write> = {
   queues: [schedulingQueue],
   of: "pods",
   reads: ["pods", "nodes", "namespaces", ...inventoryResources],
+  acrossNamespaces: true,
   optional: ["namespaces", ...inventoryResources],
   specification,
   explainsItself: true,

@@ -175,7 +175,7 @@ const claimersRun = leadsTo("storage.pod-with-claims-runs",
     }
   }, ["pods.", "nodes.", "persistentvolumeclaims.", "persistentvolumes.", "configmaps.", "secrets.", "namespaces.",
     "csidrivers.", "csistoragecapacities."],
-  { afterRecovery: true, within: run_ms })
+  { afterRecovery: true, acrossNamespaces: true, within: run_ms })
 
 /**
  * Kubernetes' controller keeps a volume attached until the pod ends, even if the pod's claim has lost that volume.

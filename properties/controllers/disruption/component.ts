@@ -22,14 +22,16 @@ import type { Exemption } from "#properties/framework/property.ts"
 import { cachedComponent, liveIn, type Origin } from "#properties/framework/specification/cached.ts"
 import type { Component } from "#properties/framework/specification/component.ts"
 
-/** The scale of a custom resource is not read here, and a recording may lack a kind. */
-const hasUnknownOwner = ({ now, requests }: History, pods: ReadonlyArray<Pod>): boolean =>
-  !requests.isSimulated &&
+/** The scale of a custom resource is not read here, and an input may lack a kind. */
+const hasUnknownOwner = (history: History, pods: ReadonlyArray<Pod>): boolean =>
+  !history.requests.isSimulated &&
   pods.some((pod) => {
     const reference = controllerOf(pod)
     const resource = reference && resourceOfKind(reference.apiVersion, reference.kind)
     if (resource === undefined) return reference !== undefined
-    return !requests.hasFaults && resource !== "jobs" && now[resource].known(reference!.uid) === undefined
+    if (resource === "jobs") return false
+    const owners = resource === "replicasets" ? [resource, "deployments"] : [resource]
+    return !owners.every((owner) => history.covers(owner, pod.metadata.namespace))
   })
 
 const scaleUnknown: Exemption = {

@@ -20,6 +20,7 @@ import { CollectorViews } from "#properties/controllers/garbage-collector/views.
 import { type History, isChange } from "#properties/framework/history.ts"
 import { caughtUp_ms, slow } from "#properties/framework/history/bounds.ts"
 import { resourcesIn, type Stored } from "#properties/framework/history/store.ts"
+import { obstacleUnknown } from "#properties/framework/obstacles/coverage.ts"
 import { liveIn } from "#properties/framework/specification/cached.ts"
 import type { Component, Decision, Observer, Postponement } from "#properties/framework/specification/component.ts"
 import { afterFailedReads, awaitsResync } from "#properties/framework/specification/waits.ts"
@@ -41,6 +42,26 @@ const writeOf = (verb: string, subject: string, before: ApiObject, after: ApiObj
   if (finalizers.length > 0) return { type: "finalizers.removed", finalizers }
   if (uids.includes(subject)) return { type: "dependent.orphaned", uids }
   return uids.length > 0 ? { type: "owners.removed", uids } : { type: "owners.unblocked" }
+}
+
+/** By kind: the resources of the dependents that its controller creates. Other kinds can have any dependents. */
+const dependentResources: Readonly<Record<string, ReadonlyArray<string>>> = {
+  CronJob: ["jobs"],
+  DaemonSet: ["pods", "controllerrevisions"],
+  Deployment: ["replicasets"],
+  Job: ["pods"],
+  Pod: [],
+  ReplicaSet: ["pods"],
+  ReplicationController: ["pods"],
+  Service: ["endpointslices"],
+  StatefulSet: ["pods", "controllerrevisions", "persistentvolumeclaims"]
+}
+
+/** True if a dependent that the input does not cover may block the owner's deletion. */
+const mayHaveUnknownDependents = (owner: ApiObject, history: History): boolean => {
+  if (history.coverage.isComplete || !isDeletedWith(owner, foregroundFinalizer)) return false
+  const resources = Object.hasOwn(dependentResources, owner.kind) ? dependentResources[owner.kind] : undefined
+  return resources?.every((resource) => history.covers(resource, owner.metadata.namespace)) !== true
 }
 
 class Collector implements Observer<View, Write> {
@@ -175,6 +196,7 @@ class Collector implements Observer<View, Write> {
       /10+1/.test(states.map((state) => Number(isDeletedWith(state, finalizer))).join(""))
     )
     return [
+      ...(mayHaveUnknownDependents(subject, history) ? [{ exemption: obstacleUnknown, until_ms: Infinity }] : []),
       ...(hasReturned && able.lastFault_ms("controller-manager") > -Infinity
         ? [{ exemption: missedByRelist, until_ms: Infinity }]
         : []),

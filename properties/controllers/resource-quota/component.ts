@@ -27,18 +27,18 @@ const resourcesOf = ({ spec }: ResourceQuota): ReadonlyArray<Resource> => [
   ...new Set(Object.keys(spec.hard ?? {}).flatMap((name) => countedResource(name) ?? []))
 ]
 
-const isCounted = (resource: Resource, { history: { now, requests }, sync, write }: Origin<Write>): boolean => {
+const isCounted = (resource: Resource, namespace: string, { history, sync, write }: Origin<Write>): boolean => {
   if (sync !== undefined) return isCustom(resource) ? sync.caches[resource]! > 0 : resource in sync.caches
+  if (!history.covers(resource, namespace)) return false
+  if (!isCustom(resource)) return true
   // No event shows when an external process has discovered a custom resource.
-  if (isCustom(resource)) return write === undefined && definitionOf(now, resource)?.spec.scope === "Namespaced"
-  // A recording has no Secrets, and may lack other kinds.
-  return requests.hasFaults || resource === "pods" || now[resource].all().length > 0
+  return write === undefined && definitionOf(history.now, resource)?.spec.scope === "Namespaced"
 }
 
 const viewOf = (caches: Stored, cached: ResourceQuota, origin: Origin<Write>): View => {
   const quota = origin.sync === undefined ? (origin.write?.before ?? cached) : cached
   const objects = resourcesOf(quota)
-    .filter((resource) => isCounted(resource, origin))
+    .filter((resource) => isCounted(resource, quota.metadata.namespace, origin))
     .map((resource) => [resource, objectsOf(caches, resource).by("namespace", quota.metadata.namespace)])
   return { quota, objects: Object.fromEntries(objects), now_ms: origin.now_ms }
 }

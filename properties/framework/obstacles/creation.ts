@@ -1,5 +1,6 @@
 /** Why the API server may refuse every pod that a workload's template gives. Invariant 79 exempts these cases. */
 import { type Condition, isTrue } from "#model/api-server/status-laws.ts"
+import type { ApiObject } from "#model/kinds.ts"
 import { defaultAccount } from "#model/limits/controllers/service-account.ts"
 import type { LimitRange } from "#model/objects/limit-range.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -8,6 +9,7 @@ import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import type { History } from "#properties/framework/history.ts"
 import { namespaceMayBeTerminating } from "#properties/framework/history/deadlines.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
+import { firstUncovered } from "#properties/framework/obstacles/coverage.ts"
 import { createsInvalidPods } from "#properties/framework/obstacles/invalid-pods.ts"
 import type { Obstacle } from "#properties/framework/obstacles/obstacle.ts"
 
@@ -49,17 +51,40 @@ export const namespaceTerminating: Obstacle<Workload> = {
   applies: ({ metadata }, { history, now }) => isNamespaceTerminating(history, metadata.namespace, now)
 }
 
+/**
+ * Whether the workload's controller has reported a refused creation. Undefined if the input cannot show that. A
+ * ReplicaSet and a ReplicationController get a condition, and the other workloads only an Event.
+ * Source: pkg/controller/controller_utils.go createPods; pkg/controller/statefulset recordPodEvent, v1.36.
+ */
+const reportsRefusal = (workload: Workload, history: History): boolean | undefined => {
+  const { kind, metadata, status } = workload
+  if (kind === "ReplicaSet" || kind === "ReplicationController") return isTrue(status?.conditions, "ReplicaFailure")
+  const events = history.reportedEvents.about(workload as ApiObject)
+  const last = events.find(({ reason }) => reason === "FailedCreate" || reason === "SuccessfulCreate")
+  if (last?.reason === "FailedCreate") return true
+  return history.covers("events", metadata.namespace) ? false : undefined
+}
+
+/** Objects of these resources can have caused a refusal, unless the input shows that there was none. */
+const refusesBy =
+  (...resources: ReadonlyArray<string>): NonNullable<Obstacle<Workload>["undecidedBy"]> =>
+  (workload, state) =>
+    reportsRefusal(workload, state.history) === false
+      ? undefined
+      : firstUncovered(state, resources, workload.metadata.namespace)
+
 const admission: Obstacle<Workload> = {
-  // A recording shows neither the admission plugins nor their refusals, except in a ReplicaSet's condition.
+  // A recording does not show the admission plugins, but only their refusals.
   name: "admission",
   mayInvalidate: true,
   reason: "A webhook, an admission policy or Pod Security may refuse the write.",
   reads: { namespaces: "namespace", ...Object.fromEntries(admissionKinds.map((kind) => [kind, "cluster"])) },
-  applies: ({ metadata, status }, { history, now }) => {
-    if (history.end_ms !== undefined && isTrue(status?.conditions, "ReplicaFailure")) return true
+  applies: (workload, { history, now }) => {
+    const { metadata } = workload
+    if (history.end_ms !== undefined && reportsRefusal(workload, history) === true) return true
     const level = now.namespaces.named(metadata.namespace)?.metadata.labels?.["pod-security.kubernetes.io/enforce"]
     if (level !== undefined && level !== "privileged") return true
-    return admissionKinds.some((kind) => history.changes.includes(kind) && now[kind].all().length > 0)
+    return admissionKinds.some((kind) => history.covers(kind) && now[kind].all().length > 0)
   }
 }
 
@@ -83,6 +108,7 @@ export const toCreation: ReadonlyArray<Obstacle<Workload>> = [
     name: "resource-quota",
     reason: "A ResourceQuota of the namespace may refuse the pod.",
     reads: { resourcequotas: "namespace" },
+    undecidedBy: refusesBy("resourcequotas"),
     applies: ({ metadata }, { now }) => now.resourcequotas.by("namespace", metadata.namespace).some(mayReject)
   },
   {
@@ -90,25 +116,30 @@ export const toCreation: ReadonlyArray<Obstacle<Workload>> = [
     mayInvalidate: true,
     reason: "A LimitRange of the namespace may forbid the pod's resources.",
     reads: { limitranges: "namespace" },
+    undecidedBy: refusesBy("limitranges"),
     applies: ({ metadata }, { now }) => now.limitranges.by("namespace", metadata.namespace).some(mayForbid)
   },
   {
     name: "missing-service-account",
     reason: "Admission refuses a pod whose ServiceAccount does not exist.",
     reads: { serviceaccounts: "namespace" },
+    undecidedBy: refusesBy("serviceaccounts"),
     applies: ({ metadata, spec }, { history, now }) => {
       const name = spec?.template?.spec?.serviceAccountName || defaultAccount
-      return history.changes.includes("serviceaccounts") && !now.serviceaccounts.named(`${metadata.namespace}/${name}`)
+      const isKnown = history.covers("serviceaccounts", metadata.namespace)
+      return isKnown && !now.serviceaccounts.named(`${metadata.namespace}/${name}`)
     }
   },
   {
-    // Source: plugin/pkg/admission/priority, v1.36. A recording may lack the classes.
+    // Source: plugin/pkg/admission/priority, v1.36.
     name: "missing-priority-class",
     reason: "Admission refuses a pod whose PriorityClass does not exist.",
     reads: { priorityclasses: "cluster" },
+    undecidedBy: (workload, state) =>
+      workload.spec?.template?.spec?.priorityClassName ? refusesBy("priorityclasses")(workload, state) : undefined,
     applies: ({ spec }, { history, now }) => {
       const name = spec?.template?.spec?.priorityClassName ?? ""
-      if (name === "" || name.startsWith("system-") || !history.requests.hasFaults) return false
+      if (name === "" || name.startsWith("system-") || !history.covers("priorityclasses")) return false
       return now.priorityclasses.named(name) === undefined
     }
   },
@@ -123,5 +154,11 @@ export const toCreation: ReadonlyArray<Obstacle<Workload>> = [
       return isUnsent || createsInvalidPods(workload)
     }
   },
-  admission
+  {
+    ...admission,
+    undecidedBy: (workload, state) =>
+      reportsRefusal(workload, state.history) === true
+        ? undefined
+        : refusesBy("namespaces", ...admissionKinds)(workload, state)
+  }
 ]

@@ -19,6 +19,8 @@ export interface Obstacle<Subject> extends Exemption {
   readonly reads?: { readonly [R in Resource]?: "cluster" | "namespace" | "node" }
   readonly uses?: ReadonlyArray<new (moment: Moment, history: History) => Part>
   readonly applies: (subject: Subject, state: State) => boolean
+  /** The resource that decides whether it applies, if the input does not cover that. `applies` is then ignored. */
+  readonly undecidedBy?: (subject: Subject, state: State) => string | undefined
   /** True if it can make the API server call a correct component's object invalid. */
   readonly mayInvalidate?: boolean
 }

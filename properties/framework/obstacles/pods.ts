@@ -8,8 +8,9 @@ import type { History } from "#properties/framework/history.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
 import { ValueHistory } from "#properties/framework/history/value-history.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
+import { firstUncovered } from "#properties/framework/obstacles/coverage.ts"
 import { toPreparation } from "#properties/framework/obstacles/devices.ts"
-import { missingReference } from "#properties/framework/obstacles/references.ts"
+import { knownReferences, missingReference, unknownReferences } from "#properties/framework/obstacles/references.ts"
 import { hasRefusedContainer } from "#properties/framework/obstacles/refusals.ts"
 import type { Obstacle } from "#properties/framework/obstacles/obstacle.ts"
 
@@ -85,6 +86,8 @@ export const toStart: ReadonlyArray<Obstacle<Pod>> = [
     name: "node-not-ready",
     reason: "The kubelet of a node that is not Ready may be down or cut off.",
     reads: { nodes: "node" },
+    undecidedBy: (pod, state) =>
+      isNodeReady(pod, state.now) === undefined ? firstUncovered(state, ["nodes"]) : undefined,
     applies: (pod, { now }) => isNodeReady(pod, now) !== true
   },
   {
@@ -95,6 +98,10 @@ export const toStart: ReadonlyArray<Obstacle<Pod>> = [
   {
     ...lacksReference,
     reads: { configmaps: "namespace", secrets: "namespace" },
+    undecidedBy: (pod, { history, now }) =>
+      missingReference(now, pod, knownReferences(pod, history)) === undefined
+        ? unknownReferences(pod, history)[0]?.resource
+        : undefined,
     applies: (pod, { now }) => missingReference(now, pod) !== undefined
   },
   {

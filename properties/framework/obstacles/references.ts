@@ -14,3 +14,18 @@ export const missingReference = (
       problemWith(reference, namespace, now[reference.resource].named(`${namespace}/${reference.name}`))
     )
     .find((problem) => problem !== undefined)
+
+const isKnown = ({ name, resource }: Reference, namespace: string, history: History): boolean =>
+  history.covers(resource, namespace) || history.now[resource].named(`${namespace}/${name}`) !== undefined
+
+/** The references to objects that the input has, or shows to be absent. */
+export const knownReferences = ({ metadata, spec }: Pod, history: History): ReadonlyArray<Reference> =>
+  referencesOf(spec).filter((reference) => isKnown(reference, metadata.namespace, history))
+
+/** The other references, if the pod cannot start without them. */
+export const unknownReferences = (pod: Pod, history: History): ReadonlyArray<Reference> =>
+  referencesOf(pod.spec).filter(
+    (reference) =>
+      !isKnown(reference, pod.metadata.namespace, history) &&
+      missingReference(history.now, pod, [reference]) !== undefined
+  )

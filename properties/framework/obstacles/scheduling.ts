@@ -1,12 +1,32 @@
 /** Why a pending pod may stay without a node. */
 import { hasClaims } from "#model/controllers/volume-protection.ts"
+import { hasDeviceClaims } from "#model/objects/devices.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { nodeFor } from "#model/scheduler/due.ts"
 import { hasDefaultScheduler } from "#model/scheduler/fit.ts"
 import { isGated } from "#model/scheduler/view.ts"
-import { lacksDeviceClaim, waitsForClaim } from "#properties/framework/obstacles/devices.ts"
+import { firstUncovered } from "#properties/framework/obstacles/coverage.ts"
+import {
+  inventoryResources,
+  lacksDeviceClaim,
+  needsForDevices,
+  waitsForClaim
+} from "#properties/framework/obstacles/devices.ts"
 import type { Obstacle } from "#properties/framework/obstacles/obstacle.ts"
 import { CommittedCluster } from "#properties/framework/obstacles/committed-cluster.ts"
+
+const selectsNamespaces = ({ spec: { affinity } }: Pod): boolean =>
+  [affinity?.podAffinity, affinity?.podAntiAffinity]
+    .flatMap((rules) => rules?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
+    .some(({ namespaceSelector }) => namespaceSelector !== undefined)
+
+/** The resources that the filters read for the pod, in all namespaces. */
+const inputsOfFilters = (pod: Pod): ReadonlyArray<string> => [
+  "nodes",
+  "pods",
+  ...(selectsNamespaces(pod) ? ["namespaces"] : []),
+  ...(hasDeviceClaims(pod) ? inventoryResources : [])
+]
 
 export const toScheduling: ReadonlyArray<Obstacle<Pod>> = [
   { name: "other-scheduler", reason: "The pod names another scheduler.", applies: (pod) => !hasDefaultScheduler(pod) },
@@ -21,7 +41,11 @@ export const toScheduling: ReadonlyArray<Obstacle<Pod>> = [
     reason: "The pod has claims, and the guarantees of storage say when it must run.",
     applies: hasClaims
   },
-  { ...waitsForClaim, applies: (pod, { now }) => lacksDeviceClaim(now, pod) },
+  {
+    ...waitsForClaim,
+    undecidedBy: needsForDevices("resourceclaims"),
+    applies: (pod, { now }) => lacksDeviceClaim(now, pod)
+  },
   {
     // The NamespaceLifecycle admission plugin refuses the creation of a Binding there.
     name: "namespace-terminating",
@@ -33,6 +57,7 @@ export const toScheduling: ReadonlyArray<Obstacle<Pod>> = [
     name: "no-feasible-node",
     reason: "No node passes the filters for the pod.",
     uses: [CommittedCluster],
+    undecidedBy: (pod, state) => firstUncovered(state, inputsOfFilters(pod)),
     applies: (pod, { changes, history, now }) =>
       nodeFor(history.part(CommittedCluster).viewOf(now, pod, changes)) === undefined
   }

@@ -32,6 +32,10 @@ export interface Traits {
   readonly leftOutWith?: string
   /** It relies on these components beside its own, so it is checked on an external process that replaces one. */
   readonly alsoAbout?: ReadonlyArray<string>
+  /** Objects of any namespace can decide it, so it is not checked on an input that covers only some. */
+  readonly acrossNamespaces?: true
+  /** It holds only if the cloud controller manager and the CSI driver elect their leaders. */
+  readonly needsAddonElections?: true
   readonly trust?: Trust
   /** An external process is held to it only if the user has chosen this profile. */
   readonly profile?: Profile
@@ -45,6 +49,8 @@ const names = [
   "checkedWith",
   "leftOutWith",
   "alsoAbout",
+  "acrossNamespaces",
+  "needsAddonElections",
   "trust",
   "profile",
   "afterRecovery"

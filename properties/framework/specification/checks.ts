@@ -47,6 +47,7 @@ export interface Claim {
   readonly invariants?: Invariants
   /** What an input needs beside the component's resources and the times of its events. */
   readonly needs?: ReadonlyArray<Need>
+  readonly acrossNamespaces?: true
 }
 
 export const erased = <View, Write extends AnyWrite>(component: Component<View, Write>): AnyComponent =>
@@ -58,8 +59,8 @@ const changesOf = ({ outputs, reads }: AnyComponent): ReadonlyArray<string> =>
 /** What every check of the component has, whatever its kind. */
 const traitsOf = (
   component: AnyComponent,
-  { aliases, needs = [] }: Claim
-): Pick<Named, "aliases" | "needs" | "optional" | "specified"> => ({
+  { acrossNamespaces = component.acrossNamespaces, aliases, needs = [] }: Claim
+): Pick<Named, "acrossNamespaces" | "aliases" | "needs" | "optional" | "specified"> => ({
   ...(aliases && { aliases }),
   needs: [
     ...component.reads.filter((resource) => !component.optional?.includes(resource)),
@@ -67,6 +68,7 @@ const traitsOf = (
     ...(component.needs ?? []),
     ...needs
   ],
+  ...(acrossNamespaces && { acrossNamespaces }),
   ...(component.optional && { optional: component.optional }),
   specified: component
 })

@@ -89,6 +89,8 @@ export interface Component<View, Write extends AnyWrite> {
   readonly isSubject?: (object: never) => boolean
   /** The resources whose informers it needs. It writes no others. */
   readonly reads: ReadonlyArray<Resource>
+  /** True if objects of any namespace can decide what it owes. */
+  readonly acrossNamespaces?: true
   /** Those of `reads` that an input may lack. */
   readonly optional?: ReadonlyArray<Resource>
   /**

@@ -10,6 +10,7 @@ import type { AnyWrite } from "#model/specification.ts"
 import { type History, isChange } from "#properties/framework/history.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
 import { obstacles, obstacleTo, type Step } from "#properties/framework/obstacles.ts"
+import { appliesTo, firstObstacle, obstacleUnknown } from "#properties/framework/obstacles/coverage.ts"
 import type { Obstacle } from "#properties/framework/obstacles/obstacle.ts"
 import { leadsTo, type LeadsTo, type Unless } from "#properties/framework/property.ts"
 import type { LeadsToDeclaration } from "#properties/framework/property/leads-to.ts"
@@ -79,11 +80,23 @@ export const guarantee = <View, Write extends AnyWrite>(declared: Guarantee<View
 }
 
 /** The obstacles as the exemptions of a declared property. */
-export const unlessAny = (all: ReadonlyArray<Obstacle<Pod>>): ReadonlyArray<Unless<Pod>> =>
-  all.map(({ applies, ...exemption }) => ({
-    ...exemption,
-    when: (pod, { history }) => applies(pod, { history, now: history.now })
-  }))
+export const unlessAny = (all: ReadonlyArray<Obstacle<Pod>>): ReadonlyArray<Unless<Pod>> => {
+  const known = all.map((obstacle): Unless<Pod> => {
+    const { applies: _, undecidedBy: __, ...exemption } = obstacle
+    return {
+      ...exemption,
+      when: (pod, { history }) => appliesTo(obstacle, pod, { history, now: history.now }) === true
+    }
+  })
+  const uncertain = all.filter(({ undecidedBy }) => undecidedBy !== undefined)
+  if (uncertain.length === 0) return known
+  const unknown: Unless<Pod> = {
+    ...obstacleUnknown,
+    when: (pod, { history }) =>
+      !history.coverage.isComplete && firstObstacle(uncertain, pod, { history, now: history.now }) !== undefined
+  }
+  return [...known, unknown]
+}
 
 /** A guarantee of a component without a specification. Its deadline counts from the end of the faults. */
 export const guaranteeAfterFaults = (

@@ -2,15 +2,17 @@
 import { Argument, Command, Flag } from "effect/cli"
 import { handler, json, optional, toggle } from "#properties/harness/cli/commands/flags.ts"
 import type { ShowFlags } from "#properties/harness/cli/commands/show/trace.ts"
+import { coversFlag } from "#properties/harness/engine/mode/shared-flags.ts"
 
 export const show = Command.make("show", {
   file: Argument.String("file").pipe(Argument.withDescription(
     "A trace, or a recording, audit log or kubectl output as judge takes it; - reads standard input")),
   command: Argument.String("command").pipe(Argument.withDescription(
     "After --: a client such as kubectl, which runs against the cluster as it was at --at"), Argument.atLeast(0)),
-  why: toggle("why", "Print what waits for what, and the key events of the violation or of the event of --at"),
+  why: toggle("why", "Print what waits for what, with the key events; on a snapshot, list everything that is stuck"),
   object: optional(Flag.String("object"),
     "Explain KIND/NAME or KIND/NAMESPACE/NAME instead of the violation; implies --why"),
+  covers: Flag.String("covers").pipe(Flag.withDescription(coversFlag.description), Flag.atLeast(0)),
   all: toggle("all", "With --why, print every event that led to it"),
   at: optional(Flag.String("at"),
     "The moment: an event's number, a time such as 5m30s, or violation-10s (default: the violation, or the end)"),

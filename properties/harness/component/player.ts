@@ -32,11 +32,14 @@ import type { Counts } from "#traces/page-data/campaign.ts"
 import { noWatch } from "#properties/framework/history/clients.ts"
 import { noProgress, noteProgress, type Progress } from "#properties/harness/engine/suite/results.ts"
 import { HostStalls, mayFollowStarvation, type Stalls } from "#properties/harness/component/host-stalls.ts"
+import { withRelease } from "#properties/harness/component/program-release.ts"
 
 /** What all runs of a campaign share. */
 export interface Cast extends Pick<ComponentOptions, "commands" | "isConfined" | "turn_max_ms"> {
   readonly replaced: Replaced
   readonly clock: ExternalClock
+  /** The Kubernetes release of the program, if it is known. */
+  readonly release?: string | undefined
   /** The files of the user's properties. */
   readonly modules: ReadonlyArray<string>
   readonly waived?: RunInput["waived"]
@@ -169,7 +172,7 @@ export class Player {
   async #playOnce(task: Task, signal: AbortSignal, listener: Listener): Promise<Outcome> {
     const { clock, isConfined, offsets, olderCommand, replaced, turn_max_ms } = this.#cast
     const commands = task.isOlder === true ? [olderCommand!] : this.#cast.commands
-    const { director, input } = withWaivers(this.#planned(task), this.#cast)
+    const { director, input } = withRelease(withWaivers(this.#planned(task), this.#cast), this.#cast.release)
     const { coverage, options, selection } = judging(undefined, this.#choice)
     const checks = input.script === undefined ? options : scriptChecks(input.script, this.#choice)
     const { trace } = task

@@ -45,6 +45,7 @@ import { Tally } from "#properties/harness/component/tally.ts"
 import { withCauses } from "#properties/harness/component/cause-counts.ts"
 import { checkWaivers } from "#properties/harness/component/waivers.ts"
 import { replacedProperties } from "#properties/harness/external/replaced-report.ts"
+import { programRelease } from "#properties/harness/component/program-release.ts"
 
 /** With the source of an older version, the changed packages get counters instead of the whole module. */
 const buildOptionsOf = ({ clock, from: [from] }: ComponentFlags): BuildOptions => {
@@ -115,6 +116,7 @@ const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.E
     const cast: Cast = {
       replaced,
       clock,
+      release: programRelease(program, flags),
       commands,
       modules,
       waived: flags.waive,

@@ -41,5 +41,5 @@ export const explainTrace = (
   return completed(why(header.broke, lines, at, citedBy(chain)), chain, lines)
 }
 
-export const explainObject = ({ lines }: Timeline, uid: string, moment: Moment): Explanation =>
-  aboutFirstObject(chainOfObject(uid, lines, moment), lines.slice(0, moment.seq + 1))
+export const explainObject = (trace: Timeline, uid: string, moment: Moment): Explanation =>
+  aboutFirstObject(chainOfObject(uid, trace, moment), trace.lines.slice(0, moment.seq + 1))

@@ -9,10 +9,10 @@ import {
 } from "#properties/harness/engine/check/cases.ts"
 import { simulatorOnly } from "#properties/harness/engine/check/needs.ts"
 import { plural, sumOf } from "#properties/harness/engine/counts.ts"
-import { type Claim, listed, type Report } from "#properties/harness/engine/report/report.ts"
+import { type Claim, type Report } from "#properties/harness/engine/report/report.ts"
 import type { ReplacedReport } from "#properties/harness/external/server/verdict.ts"
 import { internalProperties } from "#properties/internal.ts"
-import { intendedChanges } from "#properties/next-release.ts"
+import { differenceFacts } from "#properties/harness/engine/report/release-differences.ts"
 import { knownDefects } from "#properties/known-defects.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { isCheckable, propertiesOf, unmetNeeds } from "#properties/replaced.ts"
@@ -73,12 +73,6 @@ export const replacedReport = (
   return { component, properties, knownDefects: defects.filter((defect) => defect.cases > 0) }
 }
 
-const changeLines = (properties: ReadonlyArray<Result>): ReadonlyArray<string> =>
-  intendedChanges.flatMap(({ name, says, source }) => {
-    const cases = sumOf(properties, ({ exempted }) => exempted[name] ?? 0)
-    return cases === 0 ? [] : [`${name}, in ${plural(cases, "case")}: ${says} (${source})`]
-  })
-
 /** The parts of a report about the component. `others` are the claims that the simulated cluster counted. */
 export const replacedParts = (
   { component, properties }: ReplacedReport,
@@ -104,7 +98,7 @@ export const replacedParts = (
     claims: [...claims, ...others.filter(({ id }) => !declared.has(id))],
     facts: [
       ["Component", `${specifiedName(component)}: ${share} checked, in ${cases}; ${internal} more are internal`],
-      ...listed("As in 1.37", changeLines(properties))
+      ...differenceFacts((name) => sumOf(properties, ({ exempted }) => exempted[name] ?? 0))
     ],
     undecided: idle.map((name) => `no property of ${specifiedName(name)} was exercised`)
   }

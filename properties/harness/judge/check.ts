@@ -9,19 +9,20 @@ import { isChange } from "#properties/framework/history.ts"
 import { type Allowance, allowancesFor, readAllowances } from "#properties/harness/judge/check/allow.ts"
 import { earlyRestriction, isEarlyRun } from "#properties/harness/judge/check/early-traces.ts"
 import { ExternalChecker } from "#properties/harness/judge/check/checker.ts"
-import { withinOneNamespace } from "#properties/harness/judge/check/namespace.ts"
 import { needsHistory } from "#properties/harness/engine/check/needs.ts"
 import { ofStreams } from "#properties/harness/judge/check/streams.ts"
 import { type Breach, timestampOf, type Verdict } from "#properties/harness/judge/check/verdict.ts"
-import { historyIn, newFacts, readSnapshots } from "#properties/harness/judge/read.ts"
+import { newFacts, readClusterInto } from "#properties/harness/judge/read.ts"
 import type { Accounted } from "#properties/harness/judge/read/account.ts"
 import { UnsortedLog } from "#properties/harness/judge/read/formats/audit/timeline.ts"
-import { Segmenter, type Sink } from "#properties/harness/judge/read/segments.ts"
+import { parseCovers } from "#properties/harness/judge/read/covers-flag.ts"
+import type { Sink } from "#properties/harness/judge/read/segments.ts"
 import { parseFlagOverride, limitsOf } from "#properties/harness/judge/read/flags.ts"
 import { BadInputFile } from "#properties/harness/judge/read/observations.ts"
 import type { Facts, Shortfall } from "#properties/harness/judge/read/facts.ts"
 import { readTraceInto } from "#properties/harness/judge/read/formats/trace.ts"
 import { type Opened, openFiles, type Source, sourceOf } from "#properties/harness/judge/read/source.ts"
+import { displayName } from "#properties/harness/judge/read/resource.ts"
 import { watchOrder } from "#properties/harness/judge/read/streams.ts"
 import { storedId } from "#properties/harness/engine/check/stored-id.ts"
 import { type Choice, select, type Selection } from "#properties/harness/engine/check/selection.ts"
@@ -34,6 +35,8 @@ export interface Given extends Choice {
   readonly rest_ms?: number
   /** "COMPONENT.FLAG=VALUE". */
   readonly flags?: ReadonlyArray<string>
+  /** What a dump was asked for: resources, "namespace/NAME" or "all-namespaces". */
+  readonly covers?: ReadonlyArray<string>
   /** The path of a file of accepted findings. */
   readonly allow?: string | undefined
   /** Computes the events of a trace that holds only its input. */
@@ -59,6 +62,14 @@ export interface Judged {
   /** The account of each file's records. */
   readonly inputs: ReadonlyArray<Accounted>
   readonly incomplete: ReadonlyArray<Shortfall>
+  /** What a cluster's files cover at their end. `namespaces` is absent if they cover all. */
+  readonly coverage?: { readonly resources: ReadonlyArray<string>; readonly namespaces?: ReadonlyArray<string> }
+  /** The Kubernetes release of a cluster, and the cases that each of its differences from 1.36 has exempted. */
+  readonly release?: { readonly version: string; readonly differences: Readonly<Record<string, number>> }
+  /** Why each damaged file of a directory was skipped. */
+  readonly damaged: ReadonlyArray<string>
+  /** The id of a violation that the trace records, and that is about the user's application. */
+  readonly ofApplication?: string
   /** Present if --only or --skip left properties out of `verdicts`. */
   readonly isNarrowed?: true
   readonly unusedAllowances: ReadonlyArray<Allowance>
@@ -70,6 +81,7 @@ const allProperties = [...properties, ...recordedOnly]
 
 /** The needs that the input met in full, and the resources that it has in part. */
 interface InputCoverage {
+  readonly coverage?: Judged["coverage"]
   readonly metNeeds: ReadonlySet<Need>
   readonly partial: ReadonlySet<string>
   /** The id of the violation that a trace's header records. */
@@ -90,19 +102,6 @@ const checkTrace =
   return { metNeeds, partial: new Set(), ...broke === undefined ? {} : { recorded: storedId(broke) } }
 }
 
-const readClusterInto = async (
-  sources: ReadonlyArray<Source>, facts: Facts, sink: Sink, options: Reading
-): Promise<Segmenter> => {
-  const segments = new Segmenter(sink)
-  for await (const batch of historyIn(sources, facts, options)) for (const one of batch) segments.onEvent(one)
-  segments.end()
-  await readSnapshots(sources, facts, (lists) => {
-    for (const listed of lists) segments.onEvent(listed)
-    segments.end()
-  })
-  return segments
-}
-
 const checkCluster = async (
   sources: ReadonlyArray<Source>, facts: Facts, checker: ExternalChecker, options: Reading
 ): Promise<InputCoverage> => {
@@ -113,7 +112,12 @@ const checkCluster = async (
       `to ${timestampOf(facts.audited[1])}, the period of the audit log`)
   }
   const isPartial = (resource: string): boolean => segments.partial.has(resource) || facts.partial.has(resource)
+  const { namespaces, resources } = segments.coverage
   return {
+    coverage: {
+      resources: resources.filter((resource) => !isPartial(resource)).map(displayName),
+      ...namespaces && { namespaces }
+    },
     metNeeds: new Set(["objects", ...facts.hasVersions ? ["versions"] : [], ...facts.hasTimes ? ["times"] : [],
       ...facts.sources, ...[...segments.resources].filter((resource) => !isPartial(resource))] as Array<Need>),
     partial: new Set([...segments.resources].filter(isPartial))
@@ -127,11 +131,17 @@ const storeDoubts = (verdicts: ReadonlyArray<Verdict>): ReadonlyArray<string> =>
   return isOfStore && idle !== undefined ? [`${idle.id}: the trace of a store has no completed operation`] : []
 }
 
+interface Checked {
+  readonly judged: Judged
+  /** The resources of which the input has only some objects. That may show only at its end. */
+  readonly partial: ReadonlySet<string>
+}
+
 const check = async (
   files: ReadonlyArray<Opened>, allowances: ReadonlyArray<Allowance>, { all, ids, isNarrowed }: Selection,
   options: Reading
-): Promise<Judged> => {
-  const facts = newFacts()
+): Promise<Checked> => {
+  const facts = newFacts(parseCovers(options.covers))
   const sources = files.map((opened) => sourceOf(opened, facts))
   const used = sources.filter(({ form }) => form !== "other")
   const trace = used.find(({ form }) => form === "trace")
@@ -145,25 +155,29 @@ const check = async (
   const checker = new ExternalChecker({ charts, properties: all.filter(({ id }) => ids.has(id)), allowances, onBatch,
     hasRequestsAt: (at_ms) => !facts.hasTimes || facts.audited === undefined ||
       (at_ms >= facts.audited[0] && at_ms <= facts.audited[1]),
-    limits: () => limitsOf(facts.flags, flags), agents: facts.agents,
+    limits: () => limitsOf(facts.flags, flags), agents: facts.agents, release: () => facts.release,
     isVerbatim: used.some(({ form }) => form === "recording"),
     ...isSimulatedRun ? { isOwn: true } : trace ? {} : { possibleSources: inRecordings },
     ...isSimulatedRun && isEarlyRun(trace.input.head) ? { restriction: earlyRestriction } : {},
     ...options.rest_ms === undefined ? {} : { rest_ms: options.rest_ms } })
-  const { metNeeds, partial, recorded } = await (trace === undefined ? checkCluster(sources, facts, checker, options)
-    : checkTrace(trace, facts, checker, isSimulatedRun))
+  const { coverage, metNeeds, partial, recorded } = await (trace === undefined
+    ? checkCluster(sources, facts, checker, options) : checkTrace(trace, facts, checker, isSimulatedRun))
   const isSnapshot = used.every(({ form }) => form === "snapshot")
   const verdicts =
     [...checker.verdicts(metNeeds, partial), ...ofStreams(facts.streams, allowances)].map((one): Verdict =>
     isSnapshot && one.verdict === "held" && (one.times === 0 || one.kind === "eventually")
       ? { ...one, times: 0, verdict: "not judged", ...needsHistory } : one)
-    .map((one) => facts.namespace === undefined ? one : withinOneNamespace(one))
     .filter(({ id }) => !isNarrowed || ids.has(id))
-  const isConfirmed = recorded === undefined || (!ids.has(recorded) && all.some(({ id }) => id === recorded)) ||
+  const isOfApplication = recorded?.startsWith("app.") === true && !ids.has(recorded)
+  const isConfirmed = recorded === undefined || isOfApplication ||
+    (!ids.has(recorded) && all.some(({ id }) => id === recorded)) ||
     verdicts.some(({ id, verdict }) => id === recorded && (verdict === "broken" || verdict === "allowed"))
   const unconfirmed = isConfirmed ? []
     : [`${recorded}: the trace records a violation that its events alone do not show; \`plimsoll replay\` reruns it`]
-  return {
+  const { release } = checker.cluster
+  const judged: Judged = {
+    ...release !== undefined && { release: { version: release, differences: checker.cluster.cases } },
+    ...coverage && { coverage }, damaged: facts.damaged, ...isOfApplication && { ofApplication: recorded },
     verdicts, lines: checker.lines, notes: [...facts.notes, ...checker.writers.notes],
     undecided: [...checker.undecided(metNeeds), ...unconfirmed, ...isSimulatedRun ? [] : storeDoubts(verdicts)],
     gaps: checker.gaps.map(({ at_ms, why }) => ({ at: timestampOf(at_ms), why })),
@@ -173,6 +187,7 @@ const check = async (
       allowed.some((breach) => allowancesFor(allowances, id, breach).includes(allowance))))
       .filter((allowance) => !checker.fieldDoubts.usedAllowances.has(allowance))
   }
+  return { judged, partial }
 }
 
 export interface Judgement {
@@ -183,8 +198,10 @@ export interface Judgement {
   readonly readAgain: (sink: Sink) => Promise<unknown>
 }
 
-const readAgain = (files: ReadonlyArray<Opened>, sink: Sink, options: Reading): Promise<unknown> => {
-  const facts = newFacts()
+const readAgain = (
+  files: ReadonlyArray<Opened>, sink: Sink, options: Reading, partial: ReadonlySet<string>
+): Promise<unknown> => {
+  const facts = { ...newFacts(parseCovers(options.covers)), partial: new Set(partial) }
   const sources = files.map((opened) => sourceOf(opened, facts))
   const trace = sources.find(({ form }) => form === "trace")
   return trace ? readTraceInto(trace, facts, sink, () => {}) : readClusterInto(sources, facts, sink, options)
@@ -204,8 +221,10 @@ export const judgeInput = async (
   const complete = isAlone ? options.completeTrace : undefined
   const files = await Promise.all(opened.map((file) => complete?.(file) ?? file))
   const header = files.find(({ form }) => form === "trace")?.firstRecords[0]?.value as Header | undefined
-  const judge = async (reading: Reading): Promise<Judgement> => ({ header,
-    judged: await check(files, allowances, selection, reading), readAgain: (sink) => readAgain(files, sink, reading) })
+  const judge = async (reading: Reading): Promise<Judgement> => {
+    const { judged, partial } = await check(files, allowances, selection, reading)
+    return { header, judged, readAgain: (sink) => readAgain(files, sink, reading, partial) }
+  }
   try {
     return await judge({ ...options, sortsAudit: false })
   } catch (error) {

@@ -6,6 +6,8 @@ import { type Accounted, skipReasons } from "#properties/harness/judge/read/acco
 import { listed } from "#properties/harness/engine/report/report.ts"
 import { limited } from "#properties/harness/engine/report/summary.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
+import { differenceFacts } from "#properties/harness/engine/report/release-differences.ts"
+import { specifiedRelease } from "#properties/other-releases.ts"
 
 /** Breaks a list after commas, so that it fits in 120 columns beside its label. */
 const wrapped = (text: string): string => (text.match(/\S.{0,102}(?:,|$)|\S[^,]*(?:,|$)/g) ?? []).join("\n  ")
@@ -34,11 +36,30 @@ const incompleteLines = ({ incomplete }: Judged, isVerbose: boolean): ReadonlyAr
     return group.map(({ resource, where }) => `${resource}: ${why}${where === "" ? "" : ` (${where})`}`)
   })
 
+const coverageLines = ({ coverage }: Judged): ReadonlyArray<string> => {
+  if (coverage === undefined) return []
+  const { namespaces, resources } = coverage
+  if (resources.length === 0) return ["no resource in full"]
+  const named = namespaces?.length === 0 ? "no namespace" : `the namespaces ${namespaces?.join(", ")}`
+  return [wrapped(resources.join(", ")), wrapped(`in ${namespaces === undefined ? "all namespaces" : named}`)]
+}
+
+const releaseFacts = ({ release }: Judged): ReadonlyArray<Fact> => {
+  if (release === undefined || release.version === specifiedRelease) return []
+  const described = `the properties describe ${specifiedRelease}, and allow the known differences`
+  return [
+    ["Kubernetes", `${release.version}; ${described}`],
+    ...differenceFacts((name) => release.differences[name] ?? 0)
+  ]
+}
+
 export const judgedFacts = (judged: Judged, isVerbose: boolean): ReadonlyArray<Fact> => {
   const inputs = judged.inputs.toSorted((a, b) => rankOf(a) - rankOf(b)).map(inputText)
   const gaps = judged.gaps.map(({ at, why }) => `${at}: ${why}`)
   return [
     ...listed("Input", limited(inputs, 8, isVerbose)),
+    ...listed("Covers", coverageLines(judged)),
+    ...releaseFacts(judged),
     ...listed("Gaps", limited(gaps, 4, isVerbose)),
     ...listed("Incomplete", incompleteLines(judged, isVerbose)),
     ...listed("Notes", limited(judged.notes, 8, isVerbose)),

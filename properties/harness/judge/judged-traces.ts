@@ -6,7 +6,10 @@ import { conformsTo } from "#properties/harness/engine/check/violation.ts"
 import { version } from "#properties/harness/engine/report/outcome.ts"
 import type { StoredTrace } from "#properties/harness/engine/mode/stored.ts"
 import { count, plural } from "#properties/harness/engine/report/terminal.ts"
+import type { Timeline } from "#properties/harness/engine/explain/moment.ts"
 import { formatVersion } from "#traces/format.ts"
+
+export type JudgedTrace = StoredTrace & Timeline
 
 /** The first violation of one property or chart. */
 export type FirstViolation = Breach & Pick<Verdict, "id" | "says" | "name" | "invariants">
@@ -39,34 +42,40 @@ const brokeOf = (
 const titleOf = ({ header, judged }: Judgement, { from, to }: Excerpt, start_ms: number | undefined): string => {
   const { inputs, lines } = judged
   const used = inputs.filter(({ form }) => form !== "other")
+  const named = used.length > 3 ? 1 : 3
   return [
-    header?.why || used.slice(0, 3).map(({ file, form }) => `${file} (${form})`).join(", ") +
-      (used.length > 3 ? ` and ${plural(used.length - 3, "more file")}` : ""),
-    ...to - from + 1 >= lines ? [] : [`events ${count(from)} to ${count(to)} of ${count(lines)}` +
+    header?.why || used.slice(0, named).map(({ file, form }) => `${file} (${form})`).join(", ") +
+      (used.length > named ? ` and ${plural(used.length - named, "more file")}` : ""),
+    ...to - from + 1 >= lines || isSnapshotInput(judged) ? []
+      : [`events ${count(from)} to ${count(to)} of ${count(lines)}` +
       (from === 0 ? "" : ", numbered again from 0")],
     ...start_ms === undefined ? [] : [`times count from ${timestampOf(start_ms)}`]
   ].join("; ")
 }
 
+export const isSnapshotInput = ({ inputs }: Judged): boolean =>
+  inputs.every(({ form }) => form === "snapshot" || form === "other")
+
 /** Only `at_ms` is shifted: charts compare `clock_ms` with the timestamps in objects. */
-const traceOf = (judgement: Judgement, violation: FirstViolation | undefined, excerpt: Excerpt): StoredTrace => {
+const traceOf = (judgement: Judgement, violation: FirstViolation | undefined, excerpt: Excerpt): JudgedTrace => {
   const { broke: _, ...header } = judgement.header ?? { plimsoll: "trace", format: formatVersion, version, why: "" }
   const forms = judgement.judged.inputs.map(({ form }) => form)
   const isTrace = forms.includes("trace")
   const start_ms = isTrace ? 0 : excerpt.lines[0]?.at_ms ?? 0
+  const isSnapshot = isSnapshotInput(judgement.judged)
   const hasTimes = !isTrace && !forms.includes("watch") && forms.some((form) => /^(recording|audit log)$/.test(form))
   return {
     header: { ...header, why: titleOf(judgement, excerpt, hasTimes ? start_ms : undefined),
       ...violation !== undefined && { broke: brokeOf(violation, excerpt, start_ms) } },
     lines: isTrace ? excerpt.lines : excerpt.lines.map((line) => ({ ...line, at_ms: line.at_ms - start_ms })),
-    text: []
+    text: [], segments: excerpt.segments.map((segment) => ({ ...segment, start_ms })), isSnapshot
   }
 }
 
 /** Calls `onTrace` for each violation; if none is given, once for the beginning of the input. Rejects with BadInput. */
 export const readJudgedTraces = (
   judgement: Judgement, violations: ReadonlyArray<FirstViolation>, bounds: Bounds,
-  onTrace: (trace: StoredTrace) => void
+  onTrace: (trace: JudgedTrace) => void
 ): Promise<void> =>
   readExcerpts<Target>(judgement.readAgain, violations.length === 0 ? [{ seq: 0 }] : violations, bounds,
     (target, excerpt) => onTrace(traceOf(judgement, violations.find((one) => one === target), excerpt)))

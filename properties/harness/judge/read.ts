@@ -2,21 +2,28 @@
  * Reads the input files in the order in which their events happened. Each format has a reader in read/formats/, and
  * several files are merged by revision. Only events that wait to be ordered are kept in memory.
  */
-import type { Unreadable } from "#properties/harness/engine/files/record.ts"
+import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import type { InputRecord, Unreadable } from "#properties/harness/engine/files/record.ts"
+import { parseCovers } from "#properties/harness/judge/read/covers-flag.ts"
+import { type Damage, damageAt } from "#properties/harness/judge/read/damage.ts"
 import { AuditReader } from "#properties/harness/judge/read/formats/audit.ts"
 import { Timeline } from "#properties/harness/judge/read/formats/audit/timeline.ts"
-import { BadInputFile, type Observation, type Listed } from "#properties/harness/judge/read/observations.ts"
+import { BadInputFile, type Observation } from "#properties/harness/judge/read/observations.ts"
 import type { Facts } from "#properties/harness/judge/read/facts.ts"
 import { mergeByRevision, type ObservationBatches } from "#properties/harness/judge/read/merge.ts"
 import { Order } from "#properties/harness/judge/read/order.ts"
 import { RecordingReader } from "#properties/harness/judge/read/formats/recording.ts"
 import { SnapshotReader } from "#properties/harness/judge/read/formats/snapshot.ts"
-import { openFiles, recordsOfSource, type Source, sourceOf } from "#properties/harness/judge/read/source.ts"
+import { Segmenter, type Sink } from "#properties/harness/judge/read/segments.ts"
+import {
+  openFiles, recordsOfSource, skipDamaged, type Source, sourceOf
+} from "#properties/harness/judge/read/source.ts"
 import { WatchReader } from "#properties/harness/judge/read/formats/watch.ts"
+import { plural } from "#properties/harness/engine/counts.ts"
 
-export const newFacts = (): Facts => ({
+export const newFacts = (declared = parseCovers()): Facts => ({
   flags: {}, hasTimes: true, hasVersions: true, sources: new Set(), notes: [], streams: [], accounts: [],
-  shortfalls: [], partial: new Set(), agents: new Map()
+  shortfalls: [], partial: new Set(), agents: new Map(), damaged: [], declared
 })
 
 export interface Options {
@@ -84,6 +91,13 @@ async function* readAudit(sources: ReadonlyArray<Source>, facts: Facts, isBeside
   yield flushOrder(order, sources.length === 1 ? sources[0]!.account.file : "the audit logs", facts)
 }
 
+/** The output of kubectl does not say which namespaces were asked for. */
+const useDeclaredNamespaces = (facts: Facts): void => {
+  const { hasAllNamespaces, namespaces } = facts.declared
+  facts.infersNamespaces = !hasAllNamespaces
+  facts.namespaces = hasAllNamespaces ? undefined : namespaces
+}
+
 /** The recordings, watches and audit logs among the sources, as one history. Throws BadInput. */
 export async function* historyIn(sources: ReadonlyArray<Source>, facts: Facts,
   options: Options = {}): ObservationBatches {
@@ -92,6 +106,7 @@ export async function* historyIn(sources: ReadonlyArray<Source>, facts: Facts,
     : source.form === "watch" ? [readWatch(source, facts)] : [])
   facts.hasVersions = watches.length > 0
   facts.hasTimes = watches.length + audits.length > 0 && !sources.some(({ form }) => form === "watch")
+  if (sources.some(({ form }) => form === "watch")) useDeclaredNamespaces(facts)
   if (watches.length === 0 && audits.length > 0) return yield* readAudit(audits, facts, false, options)
   if (watches.length === 1 && audits.length === 0) return yield* watches[0]!
   yield* mergeByRevision(watches, audits.length === 0 ? undefined : readAudit(audits, facts, true, options),
@@ -104,21 +119,57 @@ export async function* historyInFiles(files: ReadonlyArray<string>, facts: Facts
   yield* historyIn((await openFiles(files)).map((opened) => sourceOf(opened, facts)), facts, options)
 }
 
-/** Passes each snapshot among the sources to `onSnapshot`. Throws BadInput. */
-export const readSnapshots = async (
-  sources: ReadonlyArray<Source>, facts: Facts, onSnapshot: (lists: ReadonlyArray<Listed>) => void
-): Promise<void> => {
-  const reader = new SnapshotReader(onSnapshot)
-  for (const source of sources.filter(({ form }) => form === "snapshot")) {
+/** A damaged list may hold any number of objects, so nothing of its file is used. */
+const snapshotRecordsOf = async (source: Source, facts: Facts): Promise<ReadonlyArray<InputRecord> | Damage> => {
+  const all: Array<InputRecord> = []
+  try {
     for await (const records of recordsOfSource(source, facts)) {
       for (const record of records) {
-        if (record.problem === undefined) reader.read(record, source.account)
-        // A damaged list may hold any number of objects.
-        else if (record.problem === "damaged" || record.problem === "cut") {
-          throw new BadInputFile(`${source.account.file}:${record.line} ${record.why}`)
-        } else skipUnreadable(source, record)
+        if (record.problem === "damaged" || record.problem === "cut") return await damageAt(source.input, record)
+        all.push(record)
       }
     }
+  } catch (error) {
+    if (!(error instanceof BadInput)) throw error
+    return { message: error.message, kinds: undefined }
   }
-  reader.end()
+  return all
+}
+
+const readSnapshot = async (sources: ReadonlyArray<Source>, facts: Facts): Promise<SnapshotReader> => {
+  const reader = new SnapshotReader(facts.declared.resources)
+  for (const source of sources.filter(({ form }) => form === "snapshot")) {
+    const records = await snapshotRecordsOf(source, facts)
+    if ("message" in records) {
+      if (!source.isInDirectory) throw new BadInputFile(records.message)
+      skipDamaged(source.account, records, facts)
+      continue
+    }
+    for (const record of records) {
+      if (record.problem === undefined) reader.read(record, source.account)
+      else skipUnreadable(source, record)
+    }
+  }
+  return reader
+}
+
+/** Sends the history among the sources to the sink, and then the snapshot. Throws BadInput. */
+export const readClusterInto = async (
+  sources: ReadonlyArray<Source>, facts: Facts, sink: Sink, options: Options
+): Promise<Segmenter> => {
+  const segments = new Segmenter(sink, facts)
+  for await (const batch of historyIn(sources, facts, options)) for (const one of batch) segments.onEvent(one)
+  segments.end()
+  const { incomplete, moments, sharedUids } = await readSnapshot(sources, facts)
+  for (const resource of incomplete) facts.partial.add(resource)
+  if (sharedUids > 0) facts.notes.push(`${plural(sharedUids, "object")} had the uid of another, and got a suffix to it`)
+  if (facts.damaged.length > 0 && segments.resources.size + moments.length === 0) {
+    throw new BadInputFile(facts.damaged[0]!)
+  }
+  if (moments.length > 0) useDeclaredNamespaces(facts)
+  for (const lists of moments) {
+    for (const listed of lists) segments.onEvent(listed)
+    segments.end()
+  }
+  return segments
 }

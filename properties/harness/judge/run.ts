@@ -13,6 +13,7 @@ import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import type { Report } from "#properties/harness/engine/report/report.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { releasedName } from "#properties/framework/released-names.ts"
+import { damagedText } from "#properties/harness/judge/read/damage.ts"
 import { openFiles } from "#properties/harness/judge/read/source.ts"
 import { judgeStore } from "#properties/harness/judge/store/run.ts"
 import { completeTrace } from "#properties/harness/judge/complete-trace.ts"
@@ -41,7 +42,7 @@ const withMerged = (verdicts: Judged["verdicts"]): ReadonlyArray<object> => {
 const megabytes = (bytes: number): string => count(Math.round(bytes / 1e6))
 
 export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: ModeContext): Promise<Report> => {
-  const { ahead, allow, files, flag, rest } = flags
+  const { ahead, allow, covers, files, flag, rest } = flags
   if (files.length === 0) throw new BadInput({ message: "judge takes either files or --history FILE" })
   const choice = await loadChoice(flags)
   const opened = await openFiles(files, true)
@@ -57,6 +58,7 @@ export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: 
     ahead_ms: ahead * 1_000,
     rest_ms: rest * 1_000,
     allow,
+    covers,
     opened,
     completeTrace,
     onProgress
@@ -67,10 +69,13 @@ export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: 
   const pages = violations.length === 0 ? new Map<string, never>() : await writeJudgePages(judgement, out)
   return {
     ...evidenceOf(judged, choice, pages),
-    warnings: judged.unusedAllowances.map(({ object, property, where }) => ({
-      id: "judge.unused-allowance",
-      message: `${where}: the --allow entry for ${property} on ${object} matched no violation`
-    })),
+    warnings: [
+      ...judged.damaged.map((why) => ({ id: "judge.damaged-file", message: damagedText(why) })),
+      ...judged.unusedAllowances.map(({ object, property, where }) => ({
+        id: "judge.unused-allowance",
+        message: `${where}: the --allow entry for ${property} on ${object} matched no violation`
+      }))
+    ],
     facts: judgedFacts(judged, isVerbose),
     statistics: { runs: 1, events: judged.lines },
     input: judged.inputs[0]?.file,

@@ -152,6 +152,23 @@ export class Conformance {
     this.#actors.get(actor)?.get(chart)?.delete(entity)
   }
 
+  /** Goes on from the object of a rejected update that is exempt, as if it were first seen. */
+  resume(line: Line): void {
+    this.forget(line.actor, line.chart, line.entity)
+    this.#step({ ...line, event: { ...line.event, type: "object.seen" } as Line["event"] })
+  }
+
+  /** Follows every chart, and reports only these. */
+  only(charts: ReadonlySet<string>): Pick<Conformance, "line" | "resume"> {
+    return {
+      line: (line) => {
+        const disagreement = this.line(line)
+        return disagreement !== undefined && charts.has(disagreement.chart) ? disagreement : undefined
+      },
+      resume: (line) => this.resume(line)
+    }
+  }
+
   /** Checks for overdue obligations at the end of a trace. */
   end(last: Line): Disagreement | undefined {
     return this.#overdue(last)

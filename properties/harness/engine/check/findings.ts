@@ -11,7 +11,7 @@ import { subjectInText } from "#properties/harness/engine/check/message-subject.
 import { keyOfObligation, type Monitor } from "#properties/harness/engine/check/monitor.ts"
 import { foreignWrite, type ReleasedObjects } from "#properties/harness/engine/check/released-objects.ts"
 import { type Cause, notModelled, UnmodelledFields } from "#properties/harness/engine/check/unmodelled-fields.ts"
-import { changeBehind } from "#properties/next-release.ts"
+import { differenceBehind } from "#properties/other-releases.ts"
 
 export class Findings {
   readonly fields = new UnmodelledFields()
@@ -42,12 +42,13 @@ export class Findings {
   }
 
   /** `line` is absent at quiescence. */
-  exemptionOf(monitor: Monitor, { decision, field, objects = [] }: Violation, line?: Line): Exemption | undefined {
+  exemptionOf(monitor: Monitor, violation: Violation, line?: Line): Exemption | undefined {
+    const { decision, field, mismatches, objects = [] } = violation
     const { property } = monitor
     if (this.#released.covers(property, objects, this.#history.now, line?.seq)) return foreignWrite
     return (
       this.#defectOf(monitor, { id: property.id, objects, field, decision, line }) ??
-      (line && changeBehind(property.id, line, this.#history)) ??
+      (line && differenceBehind(property.id, line, this.#history, mismatches)) ??
       this.#fieldOf(monitor, objects, line?.at_ms ?? this.#history.at_ms)
     )
   }

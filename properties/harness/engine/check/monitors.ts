@@ -23,6 +23,7 @@ import { Subscriptions } from "#properties/harness/engine/check/subscriptions.ts
 import type { Broken, BrokenAt } from "#properties/harness/engine/check/violation.ts"
 import { type Window, windowsOf } from "#properties/harness/engine/check/windows.ts"
 import { History } from "#properties/framework/history.ts"
+import type { Coverage } from "#properties/framework/history/coverage.ts"
 import type { Limits } from "#properties/framework/history/limits.ts"
 import { defectsOf } from "#properties/known-defects.ts"
 import type { Property } from "#properties/framework/property.ts"
@@ -32,6 +33,7 @@ import {
   type Cause, notModelled, type UnmodelledFields
 } from "#properties/harness/engine/check/unmodelled-fields.ts"
 import { WaivedConditions } from "#properties/framework/specification/waived-conditions.ts"
+import { differenceBehind, type ReleaseDifference } from "#properties/other-releases.ts"
 
 export type { Reporting }
 
@@ -57,12 +59,12 @@ export class Monitors {
   /** `isReplacement`: the properties are those of a replaced component, so none is left out for its absence. */
   constructor(
     properties: ReadonlyArray<Property>, limits?: Readonly<Limits>,
-    { isReplacement = false, keepsGoing = false, reportsAtOnce = false, reportsWaived = false, waived = [] }:
-      Reporting & { isReplacement?: boolean } = {}
+    { coverage, isReplacement = false, keepsGoing = false, reportsAtOnce = false, reportsWaived = false, waived = [] }:
+      Reporting & { isReplacement?: boolean; coverage?: Coverage | undefined } = {}
   ) {
     this.#isReplacement = isReplacement
     this.#keepsGoing = keepsGoing
-    this.#history = new History(limits)
+    this.#history = new History(limits, coverage)
     this.targets = this.#history.part(ReachedTargets).at_ms
     const conditions = this.#history.part(WaivedConditions)
     conditions.ids = new Set(waived)
@@ -263,6 +265,16 @@ export class Monitors {
   /** See `ClientViews.replacedInRun`. */
   noteReplaced(replaced: Replaced | undefined): void {
     this.#history.views.replacedInRun = replaced
+  }
+
+  /** See `History.release`. */
+  noteRelease(release: string | undefined): void {
+    this.#history.release = release
+  }
+
+  /** The difference of another release that explains why the chart rejects the event. */
+  differenceBehind(chart: string, line: Line): ReleaseDifference | undefined {
+    return differenceBehind(chart, line, this.#history)
   }
 
   /** See `History.forget`. A check that runs for days needs it. */

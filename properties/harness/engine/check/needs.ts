@@ -49,6 +49,9 @@ export const notForSessions: Skip = {
 export const endsEarly: Skip = {
   lacks: "lines that tell of it", reason: "without --all-properties, the run ended before the cluster was quiescent"
 }
+export const withoutElection: Skip = {
+  lacks: "lines that tell of it", reason: "the run has no election of the cloud controller manager or the CSI driver"
+}
 export const endsInGap: Skip = { lacks: "lines that tell of it", reason: "the input ends in a gap, or under faults" }
 export const needsHistory: Skip = { lacks: "lines that tell of it", reason: "a snapshot has no history" }
 

@@ -7,9 +7,9 @@
  * - rule: a condition that postpones the controller's next write, or an earlier write that violated a rule.
  * - work: the work that a component owes by its specification.
  * - obstacle: the table of obstacles.
- * - status, event: the object's own status; a request, probe or write in the trace.
+ * - status, event: the object's own status; its Events, or a request, probe or write in the trace.
  * - step, fault: the root.
- * - unknown: no further link is known.
+ * - unknown: no further link is known, or the input does not cover what would decide it.
  */
 import { controllerOf } from "#model/controller.ts"
 import { objectText } from "#model/difference.ts"
@@ -17,15 +17,15 @@ import type { Line } from "#model/events.ts"
 import { type ApiObject, isKind } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver, isReady } from "#model/pod/phase.ts"
-import { objectWithUid } from "#properties/framework/event-objects.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { refOf } from "#properties/framework/object-ref.ts"
 import type { Step } from "#properties/framework/obstacles.ts"
-import { holdersOf, isSelecting, lackOf, partsOf } from "#properties/harness/engine/explain/goals.ts"
+import { hasGoal, holdersOf, isSelecting, lackOf, partsOf } from "#properties/harness/engine/explain/goals.ts"
 import type { Link, Reason } from "#properties/harness/engine/explain/link.ts"
 import { obstacleReasons } from "#properties/harness/engine/explain/obstacle-reasons.ts"
 import { lastSpecChange, ownReasons, removal } from "#properties/harness/engine/explain/own-reasons.ts"
 import type { Past } from "#properties/harness/engine/explain/past.ts"
+import { newestEvent, quotations } from "#properties/harness/engine/explain/quotations.ts"
 import { faultsOn, rootReason } from "#properties/harness/engine/explain/roots.ts"
 import { dueWork, postponements } from "#properties/harness/engine/explain/rule-reasons.ts"
 
@@ -45,16 +45,80 @@ const machineOf = (object: ApiObject): string | undefined => {
   return isKind(object, "Pod") && !isOver(object) ? object.spec.nodeName : undefined
 }
 
+const isOwed = ({ basis }: Reason): boolean => basis === "work"
+
 const placeText = (object: ApiObject): string =>
   isKind(object, "Pod") && object.spec.nodeName ? ` on ${object.spec.nodeName}` : ""
+
+/** The object of another implementation, or of a shortened file, may lack any field. The other reasons still stand. */
+const guarded = (find: () => ReadonlyArray<Reason>): ReadonlyArray<Reason> => {
+  try {
+    return find()
+  } catch {
+    return [{ basis: "unknown", says: "The rules cannot read it, because it lacks a field that an API server sets." }]
+  }
+}
+
+/** A workload whose status counts pods has dependents, whatever the file shows. */
+const missingDependents = (object: ApiObject, past: Past): ReadonlyArray<Reason> => {
+  const { active = 0, currentNumberScheduled = 0, replicas = 0 } = Object(Object(object).status)
+  const hasPods = hasGoal(object, past) && active + currentNumberScheduled + replicas > 0
+  if (!hasPods || past.history.coverage.isComplete || past.dependentsOf(object).length > 0) return []
+  const dependents = isKind(object, "Deployment") ? "ReplicaSets" : "pods"
+  return [{ basis: "unknown", says: `The file has none of its ${dependents}, which may explain it.` }]
+}
+
+/** The cluster's own words come first, and the rules go on from there. */
+const reasonsFor = (object: ApiObject, past: Past): ReadonlyArray<Reason> => {
+  const work = guarded(() => dueWork(object, past))
+  if (lackOf(object, past) === undefined) return hasGoal(object, past) ? work : [...quotations(object, past), ...work]
+  const ofObstacles = (): ReadonlyArray<Reason> => {
+    const step = isKind(object, "Pod") ? nextStepOf(object) : undefined
+    return step === undefined ? [] : obstacleReasons(step, object, past)
+  }
+  return [
+    ...guarded(() => ownReasons(object, past)),
+    ...quotations(object, past),
+    ...(work.length > 0 ? work : guarded(() => postponements(object, past))),
+    ...guarded(ofObstacles),
+    ...missingDependents(object, past)
+  ]
+}
 
 export class Chain {
   readonly links: Array<Link> = []
   readonly #past: Past
+  readonly #followed: ReadonlySet<ApiObject> | undefined
   readonly #explained = new Set<string>()
+  readonly #quoted = new Set<string>()
+  readonly #reasons = new Map<ApiObject, ReadonlyArray<Reason>>()
 
-  constructor(past: Past) {
+  /** With `followed`, the chain leads only to those of the objects that lack something. */
+  constructor(past: Past, followed?: ReadonlySet<ApiObject>) {
     this.#past = past
+    this.#followed = followed
+  }
+
+  hasExplained({ metadata }: ApiObject): boolean {
+    return this.#explained.has(metadata.uid)
+  }
+
+  /** The objects that the next links of this one lead to. */
+  awaitedBy(object: ApiObject): ReadonlyArray<ApiObject> {
+    const past = this.#past
+    const awaited = new Set([
+      ...this.#reasonsOf(object).flatMap(({ waitsFor = [] }) => waitsFor),
+      ...holdersOf(object, past),
+      ...partsOf(object, past).filter((part) => this.isWaiting(part))
+    ])
+    return [...awaited].filter((other) => this.#followed?.has(other) !== false || lackOf(other, past) === undefined)
+  }
+
+  /** The conditions, Events and obstacles that the object's links name. */
+  reasonNamesOf(object: ApiObject): ReadonlyArray<string | undefined> {
+    return this.#reasonsOf(object)
+      .filter(({ basis }) => basis !== "event")
+      .map(({ name }) => name)
   }
 
   /** Adds the links of an object, which may have been deleted. Without a step or a fault, its last spec is the root. */
@@ -95,16 +159,12 @@ export class Chain {
   }
 
   #reasonsOf(object: ApiObject): ReadonlyArray<Reason> {
-    const past = this.#past
-    const work = dueWork(object, past)
-    if (lackOf(object, past) === undefined) return work
-    const step = isKind(object, "Pod") ? nextStepOf(object) : undefined
-    const reasons = [
-      ...ownReasons(object, past),
-      ...(work.length > 0 ? work : postponements(object, past)),
-      ...(step === undefined ? [] : obstacleReasons(step, object, past))
-    ]
-    return [...new Map(reasons.map((reason) => [reason.says, reason])).values()]
+    let reasons = this.#reasons.get(object)
+    if (reasons === undefined) {
+      reasons = [...new Map(reasonsFor(object, this.#past).map((reason) => [reason.says, reason])).values()]
+      this.#reasons.set(object, reasons)
+    }
+    return reasons
   }
 
   /** For an object whose own fields show no lack. */
@@ -117,9 +177,18 @@ export class Chain {
   }
 
   #explainedOwnerOf(object: ApiObject, levels = owners_max): ApiObject | undefined {
-    const owner = objectWithUid(this.#past.history.now, controllerOf(object)?.uid ?? "")
+    const owner = this.#past.objectWithUid(controllerOf(object)?.uid ?? "")
     if (owner === undefined || levels === 0) return undefined
     return this.#explained.has(owner.metadata.uid) ? owner : this.#explainedOwnerOf(owner, levels - 1)
+  }
+
+  /** What the input does not cover matters only where nothing else is known. */
+  #shownReasonsOf(object: ApiObject, isLast: boolean): ReadonlyArray<Reason> {
+    const reasons = this.#reasonsOf(object)
+    const known = reasons.filter(({ basis }) => basis !== "unknown")
+    const isExplained = known.some(({ name }) => name?.startsWith("object.") !== true)
+    if (isExplained || !isLast) return known
+    return [...known, ...newestEvent(object, this.#past), ...reasons.filter(({ basis }) => basis === "unknown")]
   }
 
   /** `similar` counts the other objects that this one stands for. */
@@ -130,18 +199,15 @@ export class Chain {
     if (this.#explained.has(object.metadata.uid)) return add("goal", `${objectText(object)} is explained above.`)
     this.#explained.add(object.metadata.uid)
 
-    const reasons = this.#reasonsOf(object)
-    const awaited = new Set([
-      ...reasons.flatMap(({ waitsFor = [] }) => waitsFor),
-      ...holdersOf(object, past),
-      ...partsOf(object, past).filter((part) => this.isWaiting(part))
-    ])
-    const awaitsNode = [...awaited].some((other) => isKind(other, "Node"))
-    const roots = [...reasons.flatMap((reason) => reason.roots ?? []), ...(awaitsNode ? [] : this.#faultsOf(object))]
-    const hasLinks = reasons.length + awaited.size + roots.length > 0
     const lack = lackOf(object, past)
+    const awaited = this.awaitedBy(object)
+    const reasons = this.#shownReasonsOf(object, lack !== undefined && awaited.length === 0)
+    const awaitsNode = awaited.some((other) => isKind(other, "Node"))
+    const roots = [...reasons.flatMap((reason) => reason.roots ?? []), ...(awaitsNode ? [] : this.#faultsOf(object))]
+    const hasLinks = reasons.length + awaited.length + roots.length > 0
     const others = similar === 0 ? "" : ` (and ${similar} more)`
-    add("goal", `${objectText(object)}${placeText(object)}${others} ${lack ?? this.#stateText(object, hasLinks)}.`)
+    const state = lack ?? this.#stateText(object, awaited.length + roots.length > 0 || reasons.some(isOwed))
+    add("goal", `${objectText(object)}${placeText(object)}${others} ${state}.`)
     this.#addReasons(reasons, object, depth)
     if (lack !== undefined && !hasLinks && !isSelecting(object, past)) add("unknown", "No further link is known.")
     this.#addRoots(roots, depth + 1)
@@ -155,8 +221,12 @@ export class Chain {
   }
 
   #addReasons(reasons: ReadonlyArray<Reason>, object: ApiObject, depth: number): void {
-    for (const { basis, name, says, seq } of reasons)
+    for (const { basis, name, quotes, says, seq } of reasons) {
+      const key = `${object.metadata.uid} ${quotes}`
+      if (quotes && this.#quoted.has(key)) continue
+      this.#quoted.add(key)
       this.links.push({ depth, basis, name, object: refOf(object), says, seq })
+    }
   }
 
   #addRoots(roots: ReadonlyArray<Line>, depth: number): void {

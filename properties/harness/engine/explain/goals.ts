@@ -4,17 +4,21 @@ import { maxUnavailableOf } from "#model/controllers/deployment.ts"
 import { isRolling, surgeOf } from "#model/controllers/deployment/sets.ts"
 import { nextTime_ms } from "#model/controllers/cron-job/writes.ts"
 import { isUsedBy } from "#model/controllers/volume-protection.ts"
-import { type ApiObject, isKind, type Objects, type Resource } from "#model/kinds.ts"
+import { type ApiObject, isKind, type Objects } from "#model/kinds.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { LabelSelector } from "#model/objects/metadata.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { millisOf, timeOf } from "#model/objects/time.ts"
+import type { AnyObjects, AnyResource } from "#model/observed.ts"
 import { isOver, isReady } from "#model/pod/phase.ts"
+import { conditionsOf, problemConditions, problemPhase } from "#properties/harness/engine/explain/conditions.ts"
 import type { Past } from "#properties/harness/engine/explain/past.ts"
 
 interface Goal<T> {
   /** Completes a sentence about the object. Undefined if it is at its goal. */
   readonly lacks: (object: T, past: Past) => string | undefined
+  /** True if what it lacks is no sign of a problem. */
+  readonly isAtWork?: (object: T, past: Past) => boolean
   readonly dependsOn?: (object: T, past: Past) => ReadonlyArray<ApiObject>
 }
 
@@ -56,7 +60,21 @@ const podsSelectedBy = (
 const backendsOf = (service: Objects["services"], past: Past): ReadonlyArray<Pod> =>
   podsSelectedBy(service.spec.selector && { matchLabels: service.spec.selector }, service, past)
 
-const goals: { readonly [R in Resource]?: Goal<Objects[R]> } = {
+const hasAddress = (object: object): boolean => Object(object).status?.loadBalancer?.ingress?.length > 0
+
+const isRunning = (pod: Pod): boolean => pod.status?.phase === "Running" && isReady(pod)
+
+type Ingress = AnyObjects["ingresses"]
+
+const missingBackendOf = ({ metadata: { namespace }, spec }: Ingress, { history }: Past): string | undefined => {
+  if (!history.covers("services", namespace)) return undefined
+  const paths = (spec?.rules ?? []).flatMap(({ http }) => http?.paths ?? [])
+  return [spec?.defaultBackend, ...paths.map(({ backend }) => backend)]
+    .flatMap((backend) => backend?.service?.name ?? [])
+    .find((name) => history.now.services.named(`${namespace}/${name}`) === undefined)
+}
+
+const goals: { readonly [R in AnyResource]?: Goal<AnyObjects[R]> } = {
   pods: {
     lacks: (pod) => {
       const { spec, status } = pod
@@ -65,7 +83,8 @@ const goals: { readonly [R in Resource]?: Goal<Objects[R]> } = {
       if (status.phase === "Pending") return "has not started"
       if (!isReady(pod)) return "is not ready"
       return spec.restartPolicy === "Always" ? undefined : "is still running"
-    }
+    },
+    isAtWork: isRunning
   },
   nodes: {
     lacks: ({ spec, status }) => {
@@ -97,6 +116,10 @@ const goals: { readonly [R in Resource]?: Goal<Objects[R]> } = {
     lacks: ({ status }) => {
       if (hasCondition(status, "Complete")) return undefined
       return hasCondition(status, "Failed") ? "has failed" : "is active"
+    },
+    isAtWork: (job, past) => {
+      const pods = past.dependentsOf(job).filter((pod) => isKind(pod, "Pod") && !isOver(pod)) as ReadonlyArray<Pod>
+      return problemConditions(job).length === 0 && (job.status?.active ?? 0) > 0 && pods.every(isRunning)
     }
   },
   cronjobs: {
@@ -114,6 +137,17 @@ const goals: { readonly [R in Resource]?: Goal<Objects[R]> } = {
     lacks: ({ spec, status }) =>
       status.phase === "Bound" ? undefined : `is ${status.phase}, with the class ${spec.storageClassName || "(none)"}`
   },
+  persistentvolumes: {
+    lacks: ({ status }) => (status.phase === "Failed" || status.phase === "Released" ? `is ${status.phase}` : undefined)
+  },
+  ingresses: {
+    lacks: (ingress, past) => {
+      const missing = missingBackendOf(ingress, past)
+      if (missing !== undefined) return `routes to the Service ${missing}, which does not exist`
+      // No controller of Ingresses is simulated.
+      return past.history.coverage.isComplete || hasAddress(ingress) ? undefined : "has no address"
+    }
+  },
   volumeattachments: {
     lacks: ({ spec, status }) => (status?.attached === true ? undefined : `is not attached to ${spec.nodeName}`)
   },
@@ -124,12 +158,16 @@ const goals: { readonly [R in Resource]?: Goal<Objects[R]> } = {
       const healthy = `${status.currentHealthy} of ${status.expectedPods} pods are healthy`
       return `allows no disruption: ${healthy}, and ${limit} requires ${status.desiredHealthy}`
     },
+    isAtWork: (budget) => budget.status?.expectedPods === 0 && budget.status.desiredHealthy === 0,
     dependsOn: (budget, past) => podsSelectedBy(budget.spec.selector, budget, past)
   },
   services: {
     lacks: (service, past) => {
       const pods = backendsOf(service, past)
-      if (service.spec.selector === undefined || pods.some(isReady)) return undefined
+      const isKnown = past.history.covers("pods", service.metadata.namespace)
+      if (service.spec.selector === undefined || pods.some(isReady) || !isKnown) {
+        return service.spec.type === "LoadBalancer" && !hasAddress(service) ? "has no load balancer" : undefined
+      }
       return pods.length > 0
         ? "selects no ready pod"
         : `selects no unfinished pod with ${JSON.stringify(service.spec.selector)}`
@@ -144,42 +182,49 @@ const goalOf = (object: ApiObject, past: Past): Goal<ApiObject> | undefined =>
 /** True for a kind that only selects pods. If those lack nothing, its own spec is the cause. */
 export const isSelecting = (object: ApiObject, past: Past): boolean => goalOf(object, past)?.dependsOn !== undefined
 
-interface Condition {
-  readonly type: string
-  readonly status: string
-  readonly reason?: string
-  readonly message?: string
+export const hasGoal = (object: ApiObject, past: Past): boolean => goalOf(object, past) !== undefined
+
+/** In a simulated run, the rules say what a controller owes. */
+const lagOf = (object: ApiObject, { history }: Past): string | undefined => {
+  const { generation = 0 } = object.metadata
+  const observed: unknown = Object(object).status?.observedGeneration
+  if (history.coverage.isComplete || isKind(object, "Pod") || typeof observed !== "number") return undefined
+  return observed < generation ? `has generation ${generation}, and its controller has observed ${observed}` : undefined
 }
 
-/** By type: the status with which a condition reports a problem. */
-const problemStatus: Readonly<Record<string, string>> = {
-  Ready: "False",
-  ScalingActive: "False",
-  AbleToScale: "False",
-  DisruptionTarget: "True",
-  FailureTarget: "True",
-  Stalled: "True"
+/** A kind without a goal, such as a custom one, is also judged by its phase and by its newest Event. */
+const problemOf = (object: ApiObject, past: Past): string | undefined => {
+  if (isKind(object, "Pod") || isKind(object, "Job")) return undefined
+  if (problemConditions(object).length > 0) return "reports a problem"
+  if (hasGoal(object, past)) return undefined
+  const phase = problemPhase(object)
+  if (phase !== undefined) return `is ${phase}`
+  const [newest] = past.history.reportedEvents.about(object)
+  return newest?.isWarning === true && conditionsOf(object).length === 0 ? "has a Warning Event" : undefined
 }
 
-export const problemConditions = (object: ApiObject): ReadonlyArray<Condition> => {
-  const conditions = (object as { readonly status?: { readonly conditions?: unknown } }).status?.conditions
-  if (!Array.isArray(conditions)) return []
-  return conditions.filter((condition) => condition?.status && problemStatus[condition.type] === condition.status)
-}
-
-/** A kind without an entry, such as a custom one, is judged by its conditions. */
 export const lackOf = (object: ApiObject, past: Past): string | undefined => {
   if (object.metadata.deletionTimestamp !== undefined) return "is terminating"
-  const goal = goalOf(object, past)
-  if (goal !== undefined) return goal.lacks(object, past)
-  return problemConditions(object).length > 0 ? "reports a problem" : undefined
+  try {
+    return goalOf(object, past)?.lacks(object, past) ?? problemOf(object, past) ?? lagOf(object, past)
+  } catch {
+    // The object of a shortened or redacted file may lack any field.
+    return problemOf(object, past)
+  }
 }
+
+/** True if the object lacks its goal only because its work takes time, or because it has none. */
+export const isAtWork = (object: ApiObject, past: Past): boolean =>
+  object.metadata.deletionTimestamp === undefined && goalOf(object, past)?.isAtWork?.(object, past) === true
 
 /** The objects that must be gone before a terminating one is. */
 export const holdersOf = (object: ApiObject, past: Past): ReadonlyArray<ApiObject> => {
   const { deletionTimestamp, finalizers = [], name, namespace = "" } = object.metadata
   if (deletionTimestamp === undefined) return []
   if (isKind(object, "Namespace")) return past.objects.filter(({ metadata }) => metadata.namespace === name)
+  if (isKind(object, "PersistentVolume")) {
+    return [past.history.now.persistentvolumeclaims.get(object.spec.claimRef?.uid ?? "") ?? []].flat()
+  }
   if (isKind(object, "PersistentVolumeClaim")) {
     return past.history.now.pods.all().filter((pod) => isUsedBy(namespace, name, pod))
   }

@@ -9,7 +9,7 @@ import type { ObjectRef } from "#properties/framework/object-ref.ts"
  * - rule: an unmet condition, or the state of a decision chart; work: what a component owes;
  * - obstacle: an entry of the table of obstacles; status: what the object itself reports;
  * - event: an attempt or a write in the trace; step, fault: the root;
- * - unknown: no further link is known.
+ * - unknown: no further link is known, or the input does not cover what would decide it.
  */
 export const bases = ["goal", "rule", "work", "obstacle", "status", "event", "step", "fault", "unknown"] as const
 
@@ -27,6 +27,8 @@ export interface Link {
 
 /** Why an object is not at its goal. */
 export interface Reason extends Omit<Link, "depth" | "object"> {
+  /** The cluster's message that it quotes. An object's links have each message once. */
+  readonly quotes?: string | undefined
   readonly waitsFor?: ReadonlyArray<ApiObject>
   /** The events of the steps and faults behind it. */
   readonly roots?: ReadonlyArray<Line>

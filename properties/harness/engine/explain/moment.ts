@@ -1,6 +1,7 @@
 /** A moment of a trace, as users name it. */
 import type { Line } from "#model/events.ts"
 import { epoch_ms } from "#model/limits.ts"
+import type { Coverage } from "#properties/framework/history/coverage.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import type { Header } from "#traces/format.ts"
 
@@ -10,9 +11,22 @@ export interface Moment {
   readonly at_ms: number
 }
 
+/** A gap-free part of a real cluster's files. */
+export interface Segment {
+  /** Its first event. */
+  readonly seq: number
+  readonly coverage: Coverage
+  /** The time of the coverage at which `at_ms` is 0. */
+  readonly start_ms?: number
+}
+
 export interface Timeline {
   readonly header: Pick<Header, "broke">
   readonly lines: ReadonlyArray<Line>
+  /** Absent or empty for a trace, whose events say what it covers. */
+  readonly segments?: ReadonlyArray<Segment>
+  /** True if all events are one moment. */
+  readonly isSnapshot?: boolean
 }
 
 export const momentForms =
@@ -28,7 +42,8 @@ export const epochOf_ms = ([first]: ReadonlyArray<Line>): number => {
 const momentAt = (line: Line | undefined): Moment => ({ seq: line?.seq ?? -1, at_ms: line?.at_ms ?? 0 })
 
 /** The violation, or else the end. Work that was done too late is shown while it was still open. */
-export const defaultMoment = ({ header: { broke }, lines }: Timeline): Moment => {
+export const defaultMoment = ({ header: { broke }, isSnapshot, lines }: Timeline): Moment => {
+  if (isSnapshot === true) return momentAt(lines.at(-1))
   const until = lines[broke?.seq ?? -1] ?? lines.at(-1)
   const repaired_ms = broke?.obligation?.repaired_ms ?? Infinity
   if (until === undefined || until.at_ms < repaired_ms) return momentAt(until)
@@ -50,7 +65,7 @@ export const momentOf = (text: string, trace: Timeline, label = "--at", current 
   const invalid = (problem: string): BadInput => new BadInput({ message: `${label} ${text}: ${problem}` })
   if (/^-?\d+$/.test(text)) {
     if (lines[Number(text)] === undefined) throw invalid(`the trace has ${lines.length} events, numbered from 0`)
-    return momentAt(lines[Number(text)])
+    return momentAt(trace.isSnapshot === true ? lines.at(-1) : lines[Number(text)])
   }
   const end = momentAt(lines.at(-1))
   const [, anchor = "", sign, rest = ""] = /^(violation|end)?([+-])?(.*)$/s.exec(text)!

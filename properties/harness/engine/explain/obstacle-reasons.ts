@@ -3,8 +3,9 @@ import { objectText } from "#model/difference.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { obstacles, type Step } from "#properties/framework/obstacles.ts"
+import { appliesTo } from "#properties/framework/obstacles/coverage.ts"
 import type { Obstacle } from "#properties/framework/obstacles/obstacle.ts"
-import { missingReference } from "#properties/framework/obstacles/references.ts"
+import { knownReferences, missingReference } from "#properties/framework/obstacles/references.ts"
 import type { Reason } from "#properties/harness/engine/explain/link.ts"
 import type { Past } from "#properties/harness/engine/explain/past.ts"
 import { rejectedNodes, storageWaits } from "#properties/harness/engine/explain/placement.ts"
@@ -28,10 +29,13 @@ const detailsByName: Readonly<Record<string, (pod: Pod, past: Past) => Details>>
   "node-down-at-end": awaitsKubelet,
   "node-stays-faulty": awaitsKubelet,
   "machine-gone": awaitsKubelet,
-  "missing-reference": (pod, { history }) => {
-    // A recording may leave out these resources.
-    if (!history.requests.hasFaults) return []
-    return [{ says: `The kubelet cannot start it: ${missingReference(history.now, pod)}.` }]
+  "missing-reference": (pod, { history }) => [
+    { says: `The kubelet cannot start it: ${missingReference(history.now, pod, knownReferences(pod, history))}.` }
+  ],
+  "other-scheduler": ({ spec }) => [{ says: `The pod names another scheduler: ${spec.schedulerName}.` }],
+  "scheduling-gate": ({ spec: { schedulingGates = [] } }) => {
+    const names = schedulingGates.map(({ name }) => name).join(", ")
+    return [{ says: `The scheduler does not attempt a pod that has a scheduling gate: ${names}.` }]
   },
   // own-reasons.ts reports containers and finalizers.
   "held-up-by-container": () => [],
@@ -61,15 +65,22 @@ const generalDetails = ({ name, reads = {}, reason }: Obstacle<never>, subject: 
   return [{ says: `${reason ?? `The obstacle ${name} applies.`}${names}`, waitsFor }]
 }
 
+const uncovered = (resource: string, { history }: Past): Reason => {
+  const objects = history.coverage.includes(resource) ? `the ${resource} of all namespaces` : resource
+  return { basis: "unknown", name: resource, says: `The file does not cover ${objects}, which may explain it.` }
+}
+
 export const obstacleReasons = (step: Step, subject: ApiObject, past: Past): ReadonlyArray<Reason> => {
   const { history } = past
   // The guarantee of removal counts from the end of the faults, so its own obstacles omit a node that is down.
   const ofNode = step === "removal" ? obstacles.start.filter(({ reads }) => reads?.nodes !== undefined) : []
-  return [...obstacles[step], ...ofNode]
-    .filter(({ applies }) => applies(subject as never, { history, now: history.now }))
-    .flatMap((obstacle) => {
-      const { name } = obstacle
-      const details = detailsByName[name]?.(subject as Pod, past) ?? generalDetails(obstacle, subject, past)
-      return details.map((detail): Reason => ({ basis: "obstacle", name, ...detail }))
-    })
+  const state = { history, now: history.now }
+  return [...obstacles[step], ...ofNode].flatMap((obstacle): ReadonlyArray<Reason> => {
+    const { name } = obstacle
+    const applies = appliesTo(obstacle, subject as never, state)
+    if (applies === undefined) return [uncovered(obstacle.undecidedBy!(subject as never, state)!, past)]
+    if (!applies) return []
+    const details = detailsByName[name]?.(subject as Pod, past) ?? generalDetails(obstacle, subject, past)
+    return details.map((detail) => ({ basis: "obstacle", name, ...detail }))
+  })
 }

@@ -4,11 +4,14 @@ import type { Line } from "#model/events.ts"
 import { type ApiObject, isKind } from "#model/kinds.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
+import { isReady } from "#model/pod/phase.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
-import { lackOf, problemConditions } from "#properties/harness/engine/explain/goals.ts"
+import { problemConditions } from "#properties/harness/engine/explain/conditions.ts"
+import { lackOf, partsOf } from "#properties/harness/engine/explain/goals.ts"
 import { type Reason, secondsText, whenText } from "#properties/harness/engine/explain/link.ts"
 import type { Past } from "#properties/harness/engine/explain/past.ts"
+import { quotedText } from "#properties/harness/engine/explain/quotations.ts"
 import { rootOfCommit } from "#properties/harness/engine/explain/roots.ts"
 import { changesText } from "#traces/changes.ts"
 
@@ -56,40 +59,46 @@ const probeReasons = (pod: Pod, container: string, { lines }: Past): ReadonlyArr
   })
 }
 
+const withMessage = ({ message, reason }: { readonly reason?: string; readonly message?: string }): string =>
+  quotedText(reason, message) || "no reason"
+
 const containerText = ({ lastState, name, restartCount, state }: ContainerStatus): string => {
   const { terminated, waiting } = state
   const facts = [state.running === undefined ? "does not run" : "runs, but is not ready"]
-  if (waiting !== undefined) facts[0] = `waits (${[waiting.reason, waiting.message].filter(Boolean).join(": ")})`
+  if (waiting !== undefined) facts[0] = `waits (${withMessage(waiting)})`
   if (restartCount > 0) facts.push(`has had ${plural(restartCount, "restart")}`)
   const exit = terminated ?? lastState?.terminated
-  if (exit !== undefined) facts.push(`last exited with ${exit.exitCode} (${exit.reason})`)
-  return `Container ${name} ${facts.join("; it ")}.`
+  if (exit !== undefined) facts.push(`last exited with ${exit.exitCode} (${withMessage(exit)})`)
+  return `Container ${name} ${facts.join("; it ")}, as its kubelet reports.`
 }
 
 /** These only say that something else comes first. */
 const ordinaryWaits: ReadonlySet<string | undefined> = new Set(["ContainerCreating", "PodInitializing"])
 
+const containers_max = 3
+
 const containerReasons = (pod: Pod, past: Past): ReadonlyArray<Reason> => {
   const { containerStatuses = [], initContainerStatuses = [], message, reason } = pod.status
-  if (reason) return [{ basis: "status", name: reason, says: `Its status has the reason ${reason}: ${message ?? ""}` }]
+  if (reason)
+    return [{ basis: "status", name: reason, says: `Its status has the reason ${quotedText(reason, message)}` }]
   if (pod.metadata.deletionTimestamp !== undefined) return []
-  const blocking = [...initContainerStatuses, ...containerStatuses].find(
+  const blocking = [...initContainerStatuses, ...containerStatuses].filter(
     ({ ready, state }) => !ready && state.terminated?.exitCode !== 0 && !ordinaryWaits.has(state.waiting?.reason)
   )
-  if (blocking === undefined) return []
-  return [
-    { basis: "status", name: "container", says: containerText(blocking) },
-    ...probeReasons(pod, blocking.name, past)
-  ]
+  return blocking.slice(0, containers_max).flatMap((status): ReadonlyArray<Reason> => {
+    const quotes = status.state.waiting?.message
+    return [
+      { basis: "status", name: "container", says: containerText(status), quotes },
+      ...probeReasons(pod, status.name, past)
+    ]
+  })
 }
 
-const conditionReasons = (object: ApiObject): ReadonlyArray<Reason> =>
-  problemConditions(object)
-    .filter(({ reason }) => reason !== undefined && reason !== "ContainersNotReady" && reason !== "PodFailed")
-    .map(({ message, reason, status, type }) => {
-      const says = `Its condition ${type} is ${status} (${[reason, message].filter(Boolean).join(": ")}).`
-      return { basis: "status", name: type, says }
-    })
+/** In a simulated run, the rules say that. */
+const suspensionReasons = (object: ApiObject, { history }: Past): ReadonlyArray<Reason> =>
+  ["paused", "suspend"]
+    .filter((field) => !history.coverage.isComplete && Object(object).spec?.[field] === true)
+    .map((field) => ({ basis: "status", name: field, says: `Its spec.${field} is true.` }))
 
 /** A status follows the removal of a pod within this time. */
 const statusLag_ms = 1_000
@@ -104,13 +113,27 @@ const lostPodReasons = (owner: ApiObject, past: Past): ReadonlyArray<Reason> => 
   return commitReasons(deletionOf(pod, past), `deleted its pod ${pod.metadata.name}`, past, reason)
 }
 
+/** A real cluster does not show a drain, but only the budgets that would block one. */
+const blockingBudgets = (node: Node, past: Past): ReadonlyArray<Reason> => {
+  const { coverage, now } = past.history
+  if (coverage.isComplete || !isCordoned(node)) return []
+  const isOnNode = (pod: ApiObject): boolean => isKind(pod, "Pod") && pod.spec.nodeName === node.metadata.name
+  return now.poddisruptionbudgets.all().flatMap((budget): ReadonlyArray<Reason> => {
+    const pod = lackOf(budget, past) === undefined ? undefined : partsOf(budget, past).find(isOnNode)
+    if (pod === undefined || !isReady(pod as Pod)) return []
+    const says = `A drain cannot evict ${objectText(pod)}.`
+    return [{ basis: "obstacle", name: "disruption-budget", says, waitsFor: [budget] }]
+  })
+}
+
 const isCordoned = ({ spec }: Node): boolean => spec.unschedulable === true
 
 export const ownReasons = (object: ApiObject, past: Past): ReadonlyArray<Reason> => [
   ...terminationReasons(object, past),
-  ...conditionReasons(object),
+  ...suspensionReasons(object, past),
   ...(isKind(object, "Pod") ? containerReasons(object, past) : lostPodReasons(object, past)),
-  ...(isKind(object, "Node") ? commitReasons(past.since(object, isCordoned), "cordoned it", past) : [])
+  ...(isKind(object, "Node") ? commitReasons(past.since(object, isCordoned), "cordoned it", past) : []),
+  ...(isKind(object, "Node") ? blockingBudgets(object, past) : [])
 ]
 
 const changesLength_max = 200

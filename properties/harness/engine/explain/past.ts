@@ -2,13 +2,16 @@
 import type { Line } from "#model/events.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import { properties } from "#properties/all.ts"
+import { objectWithUid } from "#properties/framework/event-objects.ts"
 import { History, isChange } from "#properties/framework/history.ts"
+import { Coverage, noCoverage } from "#properties/framework/history/coverage.ts"
 import { resourcesIn } from "#properties/framework/history/store.ts"
 import { obstacles } from "#properties/framework/obstacles.ts"
 import type { AnyComponent } from "#properties/framework/specification/component.ts"
 import { type Verdict, type Watch, watchOf } from "#properties/framework/specification/watch.ts"
 import { leftOutBy } from "#properties/harness/engine/check/left-out.ts"
-import { epochOf_ms, type Moment } from "#properties/harness/engine/explain/moment.ts"
+import { needsAllNamespaces } from "#properties/harness/engine/check/namespaces.ts"
+import { epochOf_ms, type Moment, type Timeline } from "#properties/harness/engine/explain/moment.ts"
 
 /** A write that the rules do not allow in its writer's view. */
 export interface WrongWrite {
@@ -20,47 +23,68 @@ export interface WrongWrite {
 const batch_events = 256
 
 /** The specified components that the trace shows. A recording has only commits, and only of some resources. */
-const componentsIn = (lines: ReadonlyArray<Line>): ReadonlySet<AnyComponent> => {
-  const first = lines[0]?.event
-  const resources = new Set(lines.flatMap(({ event }) => (isChange(event) ? event.resource : [])))
-  const leftOut = first?.type === "run.started" ? leftOutBy(first) : undefined
+const componentsIn = (first: Line | undefined, coverage: Coverage, shown: Set<string>): ReadonlySet<AnyComponent> => {
+  const leftOut = first?.event.type === "run.started" ? leftOutBy(first.event) : undefined
   const components = new Set<AnyComponent>()
   for (const property of properties) {
     const specified = property.specified as AnyComponent | undefined
-    if (specified === undefined || !resources.has(specified.of)) continue
+    if (specified === undefined || !shown.has(specified.of)) continue
     const { machineOf, needs = [], optional = [], reads } = specified
-    const hasResources = reads.every((resource) => resources.has(resource) || optional.includes(resource))
-    const isRecorded = hasResources && machineOf === undefined && needs.length === 0
+    const hasResources = reads.every((resource) => coverage.includes(resource) || optional.includes(resource))
+    const hasNamespaces = coverage.namespaces === undefined || !needsAllNamespaces(property)
+    const isRecorded = hasResources && hasNamespaces && machineOf === undefined && needs.length === 0
     if (leftOut === undefined ? isRecorded : !leftOut.has(property.id)) components.add(specified)
   }
   return components
 }
 
+/** A moment within the initial observation has only some of the objects that existed. */
+const coverageAt = ({ lines, segments = [] }: Timeline, { at_ms, seq }: Moment): Coverage => {
+  const segment = segments.findLast((candidate) => candidate.seq <= seq)
+  if (segment === undefined) {
+    const coverage = new Coverage()
+    for (const line of lines.slice(0, seq + 1)) coverage.onEvent(line)
+    return coverage
+  }
+  const isInitial = lines.slice(segment.seq, seq + 2).every(({ event }) => event.type === "object.seen")
+  return isInitial && seq + 1 < lines.length ? noCoverage() : segment.coverage.at(at_ms + (segment.start_ms ?? 0))
+}
+
 export class Past {
-  readonly history = new History()
+  readonly history: History
   /** The events up to the moment. */
   readonly lines: ReadonlyArray<Line>
   readonly watches = new Map<AnyComponent, Watch>()
   readonly wrongWrites: Array<WrongWrite> = []
-  /** Every object that exists at the moment. */
+  /** Every object that exists at the moment, except Events. */
   readonly objects: ReadonlyArray<ApiObject>
   /** The starts and ends of faults. */
   readonly faults: ReadonlyArray<Line>
   readonly #dependents = new Map<string, Array<ApiObject>>()
   readonly #commits = new Map<string, Array<Line>>()
 
-  constructor(all: ReadonlyArray<Line>, { at_ms, seq }: Moment) {
-    const { history } = this
-    this.lines = all.slice(0, seq + 1)
-    history.epoch_ms = epochOf_ms(all)
-    for (const component of componentsIn(this.lines)) this.watches.set(component, watchOf(history, component, "why"))
+  constructor(trace: Timeline, moment: Moment) {
+    const { at_ms, seq } = moment
+    const coverage = coverageAt(trace, moment)
+    const history = new History(undefined, coverage)
+    this.history = history
+    this.lines = trace.lines.slice(0, seq + 1)
+    history.epoch_ms = epochOf_ms(trace.lines)
+    const shown = new Set(this.lines.flatMap(({ event }) => (isChange(event) ? event.resource : [])))
+    for (const component of componentsIn(this.lines[0], coverage, shown)) {
+      this.watches.set(component, watchOf(history, component, "why"))
+    }
     for (const { uses = [] } of Object.values(obstacles).flat()) {
       for (const part of uses) history.part(part)
     }
     for (const line of this.lines) this.#follow(line)
     history.advanceTo(at_ms)
     if (!history.requests.hasFaults) history.end_ms = at_ms
-    this.objects = resourcesIn(history.now).flatMap((resource): ReadonlyArray<ApiObject> => history.now[resource].all())
+    const kept = resourcesIn(history.now)
+    this.objects = [
+      ...kept.flatMap((resource): ReadonlyArray<ApiObject> => history.now[resource].all()),
+      ...this.#existingExceptOf(new Set([...kept, "events"]))
+    ]
     this.faults = this.lines.filter(({ chart }) => chart === "run.fault")
     for (const object of this.objects) {
       for (const { uid } of object.metadata.ownerReferences ?? []) {
@@ -68,6 +92,22 @@ export class Past {
         this.#dependents.get(uid)!.push(object)
       }
     }
+  }
+
+  /** The history keeps no objects of a kind that it does not know, such as a custom one in a dump. */
+  #existingExceptOf(resources: ReadonlySet<string>): ReadonlyArray<ApiObject> {
+    return [...this.#commits.values()].flatMap((commits) => {
+      const { event } = commits.at(-1)!
+      const exists = isChange(event) && event.type !== "object.deleted" && !resources.has(event.resource)
+      return exists ? [event.object as ApiObject] : []
+    })
+  }
+
+  /** The last state of the object with this uid, even if it is deleted. */
+  objectWithUid(uid: string): ApiObject | undefined {
+    const event = this.#commits.get(uid)?.at(-1)?.event
+    const last = event !== undefined && isChange(event) ? (event.object as ApiObject) : undefined
+    return objectWithUid(this.history.now, uid) ?? last
   }
 
   #follow(line: Line): void {

@@ -23,6 +23,12 @@ const namesText = (objects: ReadonlyArray<ApiObject>): string => {
   return names.join(", ") + (objects.length > named_max ? ` and ${objects.length - named_max} more` : "")
 }
 
+/** The node without its cordon, and without the taints that stand for its conditions. */
+const recovered = (node: Node): Node => {
+  const taints = (node.spec.taints ?? []).filter(({ key }) => !key.startsWith("node.kubernetes.io/"))
+  return { ...node, spec: { ...node.spec, unschedulable: false, taints } }
+}
+
 /** The nodes by the filter that rejects them. The pod waits for a node to recover, or for another pod to leave. */
 export const rejectedNodes = (pod: Pod, past: Past): Details => {
   const { history } = past
@@ -37,6 +43,9 @@ export const rejectedNodes = (pod: Pod, past: Past): Details => {
     return lacksDevices(node) ? "DynamicResources: its ResourceClaims cannot be met there" : ""
   }
   const feasibility = new Feasibility(view)
+  const waitsForClaim = storageWaits(pod, past).some(({ waitsFor = [] }) => waitsFor.length > 0)
+  const awaitsRecovery = (node: Node): boolean =>
+    !waitsForClaim && lackOf(node, past) !== undefined && rejectionOf(recovered(node)) === ""
   const rivalsOn = (node: Node): ReadonlyArray<Pod> =>
     cluster.podsOn(node.metadata.name).filter((rival) => feasibility.mayFit(node, (other) => other === rival))
 
@@ -48,17 +57,18 @@ export const rejectedNodes = (pod: Pod, past: Past): Details => {
       .flatMap(rivalsOn)
     const remedy =
       rival === undefined ? "" : ` It would fit on ${rival.spec.nodeName} without pod ${rival.metadata.name}.`
-    const waitsFor = [...nodes.filter((node) => lackOf(node, past) !== undefined), ...(rival ? [rival] : [])]
+    const waitsFor = [...nodes.filter(awaitsRecovery), ...(rival ? [rival] : [])]
     return { says: `It does not fit on ${namesText(nodes)} (${rejection}).${remedy}`, waitsFor }
   })
 }
 
 const claimWaits = (pod: Pod, name: string, past: Past): Details => {
-  const { changes, now, requests } = past.history
+  const { history } = past
+  const { now } = history
   const { namespace } = pod.metadata
   const claim = now.persistentvolumeclaims.named(`${namespace}/${name}`)
   if (claim === undefined) {
-    const isKnown = requests.hasFaults || changes.includes("persistentvolumeclaims")
+    const isKnown = history.covers("persistentvolumeclaims", namespace)
     return isKnown ? [{ says: `Its claim ${name} does not exist.` }] : []
   }
   if (lackOf(claim, past) !== undefined) return [{ says: `It needs the claim ${name}.`, waitsFor: [claim] }]
@@ -66,7 +76,7 @@ const claimWaits = (pod: Pod, name: string, past: Past): Details => {
   const { accessModes = [], volumeName = "" } = claim.spec
   if (!pod.spec.nodeName) {
     const terms = now.persistentvolumes.named(volumeName)?.spec.nodeAffinity?.required?.nodeSelectorTerms
-    if (terms === undefined) return []
+    if (terms === undefined || !history.covers("nodes")) return []
     const nodes = now.nodes.all().filter((node) => isSelectedBy(terms, node))
     return [{ says: `The volume of its claim ${name} can be used on these nodes: ${namesText(nodes) || "none"}.` }]
   }
@@ -75,6 +85,7 @@ const claimWaits = (pod: Pod, name: string, past: Past): Details => {
   if (own !== undefined) {
     return lackOf(own, past) === undefined ? [] : [{ says: `It needs the volume ${volumeName}.`, waitsFor: [own] }]
   }
+  if (!history.covers("volumeattachments")) return []
   if (accessModes.some((mode) => mode.endsWith("Many"))) return []
   return attachments.map(({ spec: { nodeName } }) => {
     const users = now.pods.by("node", nodeName).filter((other) => isUsedBy(namespace, name, other))

@@ -52,10 +52,15 @@ const postponedWrite = (component: AnyComponent, view: never, past: Past): Reaso
   return { basis: "rule", name: condition, says }
 }
 
+/** The rules' view of an object is wrong if the input lacks a resource that the component reads. */
+const isCovered = ({ reads }: AnyComponent, { metadata }: ApiObject, { history }: Past): boolean =>
+  reads.every((resource) => history.covers(resource, metadata.namespace ?? metadata.name))
+
 /** Why the rules let the object's controller do nothing for it. */
 export const postponements = (object: ApiObject, past: Past): ReadonlyArray<Reason> =>
   [...past.watches].flatMap(([component, { observer }]) => {
     if (component.of !== past.resourceOf(object) || nextWrites[component.queues[0]] === undefined) return []
+    if (!isCovered(component, object, past)) return []
     const view = observer.viewOf(past.history.now, object)
     return postponedWrite(component, view, past) ?? specialState(component, view) ?? []
   })

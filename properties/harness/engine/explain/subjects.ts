@@ -1,7 +1,7 @@
 /** Chooses the objects at which a chain begins. */
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import { objectsAt, objectWithUid } from "#properties/framework/event-objects.ts"
+import { objectsAt } from "#properties/framework/event-objects.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { type ObjectRef, refOf, refText } from "#properties/framework/object-ref.ts"
 import { Chain } from "#properties/harness/engine/explain/chain.ts"
@@ -9,6 +9,7 @@ import { type Link, whenText } from "#properties/harness/engine/explain/link.ts"
 import { defaultMoment, type Moment, type Timeline } from "#properties/harness/engine/explain/moment.ts"
 import { Past } from "#properties/harness/engine/explain/past.ts"
 import { dueWork, wrongWriteReason } from "#properties/harness/engine/explain/rule-reasons.ts"
+import { type RootCause, rootCauses } from "#properties/harness/engine/explain/stuck.ts"
 import { withCurrentObjects } from "#traces/early-shape.ts"
 import type { Header } from "#traces/format.ts"
 import { objectsIn } from "#traces/mentions.ts"
@@ -41,14 +42,16 @@ const firstWrongWrite = (
   return [{ depth: 0, object: refOf(wrong.verdict.subject), ...wrongWriteReason(wrong) }]
 }
 
+const pastOf = (trace: Timeline, moment: Moment): Past =>
+  new Past({ ...trace, lines: withCurrentObjects(trace.lines) }, moment)
+
+export const stuckInSnapshot = (snapshot: Timeline): ReadonlyArray<RootCause> =>
+  rootCauses(pastOf(snapshot, defaultMoment(snapshot)))
+
 /** The objects of another implementation's trace may lack any field, and a verdict must not depend on that. */
-const linksIn = (
-  lines: ReadonlyArray<Line>,
-  moment: Moment,
-  find: (past: Past) => ReadonlyArray<Link>
-): ReadonlyArray<Link> => {
+const linksIn = (trace: Timeline, moment: Moment, find: (past: Past) => ReadonlyArray<Link>): ReadonlyArray<Link> => {
   try {
-    return find(new Past(withCurrentObjects(lines), moment))
+    return find(pastOf(trace, moment))
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error)
     return [{ depth: 0, basis: "unknown", says: `No link is known: the rules cannot read this trace (${reason}).` }]
@@ -56,10 +59,10 @@ const linksIn = (
 }
 
 /** The object must have been committed by that moment. */
-export const chainOfObject = (uid: string, lines: ReadonlyArray<Line>, moment: Moment): ReadonlyArray<Link> =>
-  linksIn(lines, moment, (past) => {
+export const chainOfObject = (uid: string, trace: Timeline, moment: Moment): ReadonlyArray<Link> =>
+  linksIn(trace, moment, (past) => {
     const chain = new Chain(past)
-    chain.explain(objectWithUid(past.history.now, uid)!)
+    chain.explain(past.objectWithUid(uid)!)
     return [...chain.links, ...firstWrongWrite(new Set(chain.links.map(({ object }) => object?.uid)), past)]
   })
 
@@ -74,8 +77,8 @@ const stuckObjects = (past: Past, chain: Chain): ReadonlyArray<ApiObject> => {
   return workloads.length > 0 ? workloads : stuck
 }
 
-const stuckAt = (lines: ReadonlyArray<Line>, moment: Moment): ReadonlyArray<Link> =>
-  linksIn(lines, moment, (past) => {
+const stuckAt = (trace: Timeline, moment: Moment): ReadonlyArray<Link> =>
+  linksIn(trace, moment, (past) => {
     const chain = new Chain(past)
     for (const object of stuckObjects(past, chain).slice(0, subjects_max)) chain.explain(object)
     return chain.links
@@ -86,8 +89,8 @@ const chainWithoutViolation = (trace: Timeline): ReadonlyArray<Link> => {
   const { lines } = trace
   const healed = lines.findLast(({ event }) => event.type === "fault.ended")
   const before = healed && lines.findLast(({ at_ms }) => at_ms < healed.at_ms)
-  const links = before === undefined ? [] : stuckAt(lines, before)
-  if (healed === undefined || links.length === 0) return stuckAt(lines, defaultMoment(trace))
+  const links = before === undefined ? [] : stuckAt(trace, before)
+  if (healed === undefined || links.length === 0) return stuckAt(trace, defaultMoment(trace))
   const says = `This was the state just before the last fault ended, at ${whenText(healed)}:`
   return [
     { depth: 0, basis: "event", name: healed.event.type, object: links[0]!.object, seq: healed.seq, says },
@@ -100,12 +103,15 @@ export const chainOfTrace = (trace: Timeline): ReadonlyArray<Link> => {
   const { header, lines } = trace
   const { broke } = header
   if (broke?.kind === "crash" || !lines.some(({ event }) => isChange(event))) return []
+  if (broke === undefined && trace.isSnapshot === true) {
+    return linksIn(trace, defaultMoment(trace), (past) => rootCauses(past).flatMap(({ chain }) => chain))
+  }
   if (broke === undefined) return chainWithoutViolation(trace)
-  return linksIn(lines, defaultMoment(trace), (past) => {
+  return linksIn(trace, defaultMoment(trace), (past) => {
     const { now } = past.history
     const chain = new Chain(past)
     const uids = violationUids(broke, past.lines)
-    const named = uids.flatMap((uid) => objectWithUid(now, uid) ?? [])
+    const named = uids.flatMap((uid) => past.objectWithUid(uid) ?? [])
     const existing = named.filter((object) => past.objects.includes(object))
     const subjects = existing.length > 0 ? existing : named
     const isLate = broke.kind === "liveness" || broke.obligation !== undefined

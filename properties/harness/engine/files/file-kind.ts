@@ -11,8 +11,7 @@ const fileKinds = {
   "audit log": ["an audit log", "`plimsoll judge` takes it"],
   watch: ["the output of kubectl get --watch", "`plimsoll judge` takes it"],
   objects: ["a dump of a cluster's objects", "`plimsoll judge` takes it"],
-  manifest: ["a manifest", "no command runs manifests yet. To check its objects, apply it to a cluster and give " +
-    "`plimsoll judge` a recording, or the output of `kubectl get -o json`"],
+  manifest: ["a manifest", "`plimsoll check -f FILE` takes it"],
   table: ["a table printed by kubectl", "run kubectl with `-o json`, and give the output to `plimsoll judge`"],
   history: ["a Jepsen history", "`plimsoll judge --history FILE` takes it"],
   csv: ["a CSV table", "`plimsoll check --nodes FILE --pods FILE` takes tables of nodes and pods"],

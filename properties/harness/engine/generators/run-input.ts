@@ -104,6 +104,8 @@ export const Topology = Schema.Struct({
   controllers: Schema.optionalKey(Schema.Array(Schema.String)),
   /** The component whose place an external process takes. `schedulers` or `controllers` must leave it out. */
   replaced: Schema.optionalKey(Schema.Literals(replacedValues)),
+  /** The Kubernetes release of that process, such as "1.34", if it is known. */
+  release: Schema.optionalKey(Schema.String),
   /**
    * Present if each process of `replaced` has a relay. On the virtual clock the run's later phases are those of any
    * other run; on the real one they end without waiting for the deadlines.

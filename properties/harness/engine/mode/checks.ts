@@ -29,10 +29,7 @@ export const judging = (parts?: Options["parts"], choice: Choice = {}): Judging 
   // Charts that are not selected still follow the run, because their coverage steers the generators.
   const judge = (): Judge => {
     const conformance = new Conformance({ charts, coverage })
-    return !isNarrowed ? conformance : { line: (line) => {
-      const disagreement = conformance.line(line)
-      return disagreement !== undefined && ids.has(disagreement.chart) ? disagreement : undefined
-    } }
+    return isNarrowed ? conformance.only(ids) : conformance
   }
   judge()
   const isAwaited = !ids.has(quiescence) && choice.skip?.includes(quiescence) !== true

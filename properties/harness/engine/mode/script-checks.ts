@@ -49,13 +49,7 @@ export const scriptChecks = (
   if (dropped !== undefined) {
     throw new BadInput({ message: `"${dropped}" is required, but --only or --skip leaves out app.${dropped}` })
   }
-  const judge: Options["judge"] = () => {
-    const conformance = new Conformance({ charts })
-    return { line: (line) => {
-      const disagreement = conformance.line(line)
-      return disagreement !== undefined && ids.has(disagreement.chart) ? disagreement : undefined
-    } }
-  }
+  const judge: Options["judge"] = () => new Conformance({ charts }).only(ids)
   const properties = all.filter(({ id }) => ids.has(id)).flatMap((property) => {
     if (property.kind !== "sometimes") return property
     return own.includes(property) || choice.only?.includes(property.id) === true ? counted(property) : []

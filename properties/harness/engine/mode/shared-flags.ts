@@ -76,3 +76,7 @@ export const applicationFlags = {
 }
 
 export const randomSeed = (): number => Math.floor(Math.random() * 0x7fff_ffff)
+
+export const coversFlag = list(
+  "Say what a dump was asked for, beyond what it shows: a resource such as pdb, namespace/NAME, or all-namespaces"
+)

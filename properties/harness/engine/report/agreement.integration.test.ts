@@ -1,5 +1,5 @@
 /** In every mode, the exit code and all reporters give the same verdict, and keep what earlier releases wrote. */
-import { existsSync, readFileSync } from "node:fs"
+import { existsSync, globSync, readFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { join } from "node:path"
 import { Ajv2020 } from "ajv/dist/2020.js"
@@ -10,6 +10,7 @@ import { verdictWords } from "#properties/harness/engine/report/terminal.ts"
 import { campaignDataIn } from "#properties/testing/campaign-page.ts"
 import { givesVerdict, invocations, invoke } from "#properties/testing/invocations.ts"
 import { lostSinceRelease } from "#properties/testing/release-surface.ts"
+import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 
 // SARIF's schema is in draft 4, which only the older Ajv of this package reads.
 const requireSarif = createRequire(createRequire(import.meta.url).resolve("@microsoft/jest-sarif"))
@@ -70,9 +71,28 @@ const withVerdict = [
   storeWith("deletes-twice")
 ]
 
+/** Only the user's application or expectation can be at fault in these runs. */
+const isOfCorrectCluster = ({ name }) =>
+  /^(campaign|openb|manifests|controller|component|scenario|serve|envtest) /.test(name)
+
+const expectJudgeToHold = async (directory) => {
+  const traces = globSync("plimsoll-out/**/*.ndjson", { cwd: directory }).filter(
+    (file) => !/\.requests\.|results-/.test(file)
+  )
+  for (const trace of traces.slice(0, 3)) {
+    const { stdout } = await inProcess("judge", join(directory, trace), "--json", "--out", newDirectory())
+    const violated = JSON.parse(stdout).verdicts.filter(({ verdict }) => verdict === "broken")
+    expect(
+      violated.map(({ id }) => id).filter((id) => id !== "operator.keeps-running"),
+      trace
+    ).toEqual([])
+  }
+}
+
 it.each(withVerdict)("$name", async (invocation) => {
   const text = await invoke(invocation, flags)
   expect(text.stdout.trimEnd().split("\n").at(-1)).toMatch(new RegExp(`^${wordInFiles(text)}: `))
+  if (isOfCorrectCluster(invocation)) await expectJudgeToHold(text.directory)
 
   // The releases were recorded without --out.
   const json = await invoke(invocation, [...reportFlags, "--json"])

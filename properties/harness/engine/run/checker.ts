@@ -111,6 +111,7 @@ export class Checker {
     try {
       const disagreement = this.#judge?.line(line)
       if (disagreement === undefined) return
+      if (this.monitors.differenceBehind(disagreement.chart, line)) return this.#judge?.resume?.(line)
       const { fields, store } = this.monitors
       const broken = chartViolation(disagreement, line, store)
       const cause = fields.causeOf({ ...broken, isLiveness: false, since_ms: line.at_ms }, store)

@@ -12,6 +12,8 @@ import type { Director } from "#properties/harness/engine/generators/directed/di
 export interface Judge {
   /** Returns the first conformance failure, or undefined. */
   readonly line: (line: Line) => Disagreement | undefined
+  /** Goes on after a rejected update that is exempt. */
+  readonly resume?: (line: Line) => void
 }
 export interface Disagreement {
   readonly chart: string

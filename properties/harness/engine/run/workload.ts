@@ -146,6 +146,7 @@ export class Workload {
           "epoch_ms",
           "controllers",
           "replaced",
+          "release",
           "rig",
           "disabledAdmissionPlugins",
           "nodeLimits"

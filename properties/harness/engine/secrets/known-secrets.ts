@@ -40,7 +40,10 @@ const matchLength = (text: string, start: number, value: string, isProse: boolea
     const isCut = next === "…" || ((next ?? "\n") === "\n" && start + length >= cutLine_min)
     return isCut && isDistinctive(value) ? length : 0
   }
-  const isWord = !/[\w-]/.test(`${text[start - 1] ?? ""}${next ?? ""}`)
+  // A dot between two words belongs to a name, such as that of an API group.
+  const before = text.slice(Math.max(0, start - 2), start)
+  const isWord =
+    !/(?:[\w-]|\w\.)$/.test(before) && !/^(?:[\w-]|\.\w)/.test(text.slice(start + length, start + length + 2))
   return isDistinctive(value) || (isProse && isWord) ? length : 0
 }
 

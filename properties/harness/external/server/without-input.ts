@@ -91,7 +91,7 @@ export const aimedAtRelays = (input: RunInput, topology: Topology, replaced: Rep
 /** The external process runs with its default settings, and expects every built-in kind. */
 const adaptedTopology = (given: Topology, replaced: Replaced, externalClock: ExternalClock): Topology => {
   const parts = replacedPartsOf(replaced)
-  const omitted: Array<keyof Topology> = ["epoch_ms", "rootCertificate"]
+  const omitted: Array<keyof Topology> = ["epoch_ms", "release", "rootCertificate"]
   if (given.rig !== undefined) omitted.push("rig", "controllers", "disabledAdmissionPlugins")
   if (parts.includes("node-lifecycle")) omitted.push("nodeHeartbeat_s")
   if (parts.includes("endpointslice-controller")) omitted.push("endpointsPerSlice_max")

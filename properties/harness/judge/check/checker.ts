@@ -20,11 +20,15 @@ import { conditionId } from "#properties/framework/specification/waived-conditio
 import { externalOnly, isCheckable, propertiesOf } from "#properties/replaced.ts"
 import { isSource, type Need, needsOf } from "#properties/framework/required-events.ts"
 import { isChange } from "#properties/framework/history.ts"
+import type { Coverage } from "#properties/framework/history/coverage.ts"
+import { needsAllNamespaces } from "#properties/harness/engine/check/namespaces.ts"
 import type { Limits } from "#properties/framework/history/limits.ts"
 import { isBuiltIn } from "#properties/harness/engine/check/built-in.ts"
 import type { Allowance } from "#properties/harness/judge/check/allow.ts"
 import { Findings } from "#properties/harness/judge/check/findings.ts"
-import { endsEarly, notForSessions, type Restriction, type Skip } from "#properties/harness/engine/check/needs.ts"
+import {
+  endsEarly, notForSessions, type Restriction, type Skip, withoutElection
+} from "#properties/harness/engine/check/needs.ts"
 import { type Breach, breachOf, type Verdict } from "#properties/harness/judge/check/verdict.ts"
 import { Conformance, type Disagreement } from "#properties/harness/engine/check/conformance.ts"
 import type { Sink } from "#properties/harness/judge/read/segments.ts"
@@ -39,12 +43,14 @@ import { RecordedWriters } from "#properties/harness/judge/check/recorded-writer
 import {
   chartVerdict, type Evidence, isLocal, type PropertyCheck, propertyVerdict
 } from "#properties/harness/judge/check/conclusions.ts"
+import { ClusterRelease } from "#properties/harness/judge/check/cluster-release.ts"
 
 /** The cluster is quiescent if nothing but Leases, heartbeats and Events is written for this long. */
 const rest_ms = 1_000 // ASSUMED: a sync and its write take milliseconds; in 26 recordings all was done by then.
 const batchSize = 500 // ASSUMED: as in a short run.
 /** No property looks further back, except at an object's first version. */
 const historyRetention_ms = 3_600_000
+const ofAddonElections = builtIn.filter(({ needsAddonElections }) => needsAddonElections === true)
 const malformedMessage = "a malformed object stopped the check"
 
 export interface Options {
@@ -61,6 +67,8 @@ export interface Options {
   readonly allowances?: ReadonlyArray<Allowance>
   /** False for a time at which the input has changes but no requests. */
   readonly hasRequestsAt?: (at_ms: number) => boolean
+  /** See `Facts.release`. */
+  readonly release?: () => string | undefined
   /** See `Facts.agents`. */
   readonly agents?: ReadonlyMap<number, string>
   /** True if the objects are as the server sent them. Those of other inputs may have been shortened. */
@@ -82,7 +90,7 @@ const subjectOf = ({ object }: Breach, { actor, entity }: Pick<Line, "actor" | "
 
 const checkOf = (property: Property, { allowances }: Options): PropertyCheck => ({
   property, needs: needsOf(property), findings: new Findings(property.id, allowances), isActive: true,
-  lacked: undefined, wasActiveAtEnd: false, isUndecided: false
+  lacked: undefined, wasActiveAtEnd: false, isUndecided: false, lacksNamespaces: false
 })
 
 export class ExternalChecker implements Sink {
@@ -115,6 +123,7 @@ export class ExternalChecker implements Sink {
   readonly #incomplete: IncompleteObjects
   readonly writers = new RecordedWriters()
   readonly fieldDoubts: FieldDoubts
+  readonly cluster = new ClusterRelease(() => this.#options.release?.())
 
   constructor(options: Options) {
     this.#options = options
@@ -127,26 +136,30 @@ export class ExternalChecker implements Sink {
     this.begin(0)
   }
 
-  begin(at_ms: number, resources?: ReadonlySet<string>): void {
+  begin(at_ms: number, coverage?: Coverage, hasLists = false): void {
     const { allowances = [], charts, limits } = this.#options
     const waived = allowances.flatMap(({ condition, property }) => condition ? conditionId(property, condition) : [])
     const given = limits?.()
     this.#conformance = new Conformance({ charts, ...(given === undefined ? {} : { limits: chartLimits(given) }) })
     this.#monitors = new Monitors(this.#checked.map(({ property }) => property), given,
-      { keepsGoing: true, reportsWaived: true, waived })
+      { coverage, keepsGoing: true, reportsWaived: true, waived })
     this.#hasMalformed = false
     this.disturbed(at_ms)
     this.#quiescentSince_ms = at_ms
     for (const checked of this.#checked) {
-      const lacked = resources && checked.needs.find((need) => !isSource(need) && !resources.has(need))
-      checked.isActive = lacked === undefined
+      const isLacking = (need: Need): boolean => !isSource(need) && !coverage!.wasListed(need)
+      const lacked = hasLists ? checked.needs.find(isLacking) : undefined
+      const lacksNamespaces = coverage?.namespaces !== undefined && needsAllNamespaces(checked.property)
+      checked.isActive = lacked === undefined && !lacksNamespaces
       checked.lacked ??= lacked
+      checked.lacksNamespaces ||= lacksNamespaces
     }
   }
 
   /** Receives the input of a simulated run before its first event. `isViolated`: its header records a violation. */
   beginRun(input: RunInput, isViolated: boolean): void {
     this.#clockOffset_ms = clockOffset_ms(input)
+    if (input.topology.addonsElect === false) this.#leaveOut(ofAddonElections, withoutElection)
     if (!awaitsQuiescence(input)) {
       return this.#leaveOut([...builtIn, ...externalOnly].filter(({ kind }) => kind === "eventually"), endsEarly)
     }
@@ -212,6 +225,7 @@ export class ExternalChecker implements Sink {
     const complete = this.#options.isOwn === true ? given : this.#incomplete.complete(given, where)
     const line = this.#hasServersObjects ? this.writers.named(complete, this.#options.agents) : complete
     const isUnusable = this.#noteIncomplete(line)
+    if (this.#hasServersObjects) this.cluster.onEvent(line, this.#options.agents)
     this.#runLiveness?.onEvent(line)
     knownSecrets.onEvent(line)
     this.#uncheckedWrites.onEvent(line)
@@ -264,8 +278,13 @@ export class ExternalChecker implements Sink {
   }
   #recordDisagreement(disagreement: Disagreement, where: string): void {
     const { chart, line } = disagreement
-    // The store must have the objects that the event refers to.
-    if (!isChange(line.event)) this.#flushBatch()
+    // The history must have the objects that the event refers to, and their earlier versions.
+    this.#flushBatch()
+    const difference = this.#monitors.differenceBehind(chart, line)
+    if (difference !== undefined) {
+      this.#conformance.resume(line)
+      return this.cluster.count({ [difference.name]: 1 })
+    }
     const { fields, store } = this.#monitors
     const broken = chartViolation(disagreement, line, store)
     // The monitors have not got this event yet.
@@ -284,6 +303,7 @@ export class ExternalChecker implements Sink {
     const [lines, wheres] = [this.#lines, this.#wheres]
     this.#lines = []
     this.#wheres = []
+    if (this.#hasServersObjects) this.#monitors.noteRelease(this.cluster.release)
     try {
       for (const broken of [this.#monitors, ...this.#replacements].flatMap((checks) => checks.onEvent(lines))) {
         const breach = this.#breachOf(broken, wheres[lines.indexOf(broken.line)])
@@ -353,6 +373,7 @@ export class ExternalChecker implements Sink {
     if (isLast && this.#runLiveness !== undefined) this.#endRun(this.#runLiveness)
     else if (isLast) this.#checkLiveness(at_ms)
     this.#noteFields()
+    for (const { exempted } of Object.values(this.#monitors.cases)) this.cluster.count(exempted)
     // A chart's deadlines also hold under faults.
     for (let overdue; why === undefined && this.#last && (overdue = this.#conformance.end({ ...this.#last, at_ms }));) {
       this.#recordDisagreement(overdue, "")

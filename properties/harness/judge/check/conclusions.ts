@@ -1,5 +1,6 @@
 /** Decides the verdict of each chart and property, from what was found and from what the input lacked. */
 import type { AnyStateMachine } from "xstate"
+import { obstacleUnknown } from "#properties/framework/obstacles/coverage.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { isSource, type Need, needsOf, sourceOf } from "#properties/framework/required-events.ts"
 import type { CaseCounts } from "#properties/harness/engine/check/cases.ts"
@@ -12,6 +13,7 @@ import {
 } from "#properties/harness/engine/check/needs.ts"
 import { conformsTo } from "#properties/harness/engine/check/violation.ts"
 import type { Findings } from "#properties/harness/judge/check/findings.ts"
+import { lacksNamespaces } from "#properties/harness/engine/check/namespaces.ts"
 import type { Verdict } from "#properties/harness/judge/check/verdict.ts"
 
 export interface PropertyCheck {
@@ -25,6 +27,8 @@ export interface PropertyCheck {
   /** True if it was active when the input ended, which is when liveness is checked. */
   wasActiveAtEnd: boolean
   isUndecided: boolean
+  /** True if it needs all namespaces, and some segment covered only a part of them. */
+  lacksNamespaces: boolean
 }
 
 export interface Evidence {
@@ -66,15 +70,22 @@ const unmetNeedsOf = (property: Property, { metNeeds, partial }: Evidence): Read
   ...(property.optional ?? []).filter((need) => partial.has(need))
 ]
 
+const lacksObstacles: Skip = {
+  lacks: "a decision",
+  reason: "an object is not at its goal, and the input does not cover the objects that can prevent that"
+}
+
 /** Why a property without a violation is not *held*, if it is not. */
 const doubtOf = (
   check: PropertyCheck,
-  { missingFields }: Evidence
+  { cases, missingFields }: Evidence
 ): Pick<Verdict, "lacks" | "reason" | "whyUnexercised"> | undefined => {
   const { findings, isUndecided, lacked, property, wasActiveAtEnd } = check
   const field = missingFields.get(lacked ?? "")
   if (field !== undefined) return { ...skipFor([lacked!]), reason: `some ${lacked} lack ${field}` }
   if (isUndecided) return { lacks: "a decision", reason: "the check was inconclusive" }
+  if (check.lacksNamespaces && findings.times === 0) return lacksNamespaces
+  if (cases[property.id]?.exempted[obstacleUnknown.name] !== undefined) return lacksObstacles
   if (property.kind === "sometimes") {
     const reason = "no event reached its condition"
     return findings.times > 0 ? undefined : { lacks: "a case", reason, whyUnexercised: reason }

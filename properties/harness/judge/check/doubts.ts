@@ -39,14 +39,15 @@ export const doubtsOf = ({ inputs, undecided }: Judged): ReadonlyArray<string> =
 }
 
 /** What limits a verdict of "held". */
-const caveatsOf = ({ gaps, incomplete, inputs, verdicts }: Judged): ReadonlyArray<string> => {
+const caveatsOf = ({ damaged = [], gaps, incomplete, inputs, verdicts }: Judged): ReadonlyArray<string> => {
   const counted: ReadonlyArray<readonly [number, string, string?]> = [
     [sumOf(verdicts, ({ allowed = [] }) => allowed.length), "allowed violation"],
     [gaps.length, "gap"],
     [sumOf(inputs, ({ hidden }) => hidden), "record hidden", "records hidden"],
     [incomplete.length, "resource incomplete or skipped", "resources incomplete or skipped"],
     [inputs.filter(({ isCut }) => isCut).length, "file cut short", "files cut short"],
-    [inputs.filter(({ checked }) => checked === 0).length, "file unused", "files unused"]
+    [damaged.length, "damaged file skipped", "damaged files skipped"],
+    [inputs.filter(({ checked }) => checked === 0).length - damaged.length, "file unused", "files unused"]
   ]
   return counted.filter(([n]) => n > 0).map(([n, one, many]) => plural(n, one, many))
 }
@@ -60,5 +61,7 @@ export const heldSentence = (judged: Judged): string => {
     sumOf(judged.inputs, ({ checked }) => checked),
     "checked record"
   )
-  return `no ${other}violation${scope} in ${records}${caveats.length === 0 ? "" : ` (${caveats.join(", ")})`}`
+  const sentence = `no ${other}violation${scope} in ${records}${caveats.length === 0 ? "" : ` (${caveats.join(", ")})`}`
+  if (judged.ofApplication === undefined) return sentence
+  return `${sentence}; judge checks the cluster, not the application's recorded violation of ${judged.ofApplication}`
 }

@@ -5,6 +5,8 @@
 import type { Line } from "#model/events.ts"
 import { type Breach, objectOf, timestampOf } from "#properties/harness/judge/check/verdict.ts"
 import type { Sink } from "#properties/harness/judge/read/segments.ts"
+import { type Coverage, noCoverage } from "#properties/framework/history/coverage.ts"
+import type { Segment } from "#properties/harness/engine/explain/moment.ts"
 import { isChange } from "#properties/framework/history.ts"
 
 export interface Bounds {
@@ -14,6 +16,8 @@ export interface Bounds {
   readonly changes: number
   /** If true, an excerpt lies within one gap-free segment, as the check that found the violation did. */
   readonly endsAtGaps: boolean
+  /** If true, the excerpt is the input's last segment. */
+  readonly isLastSegment?: boolean
 }
 
 export interface Excerpt {
@@ -24,6 +28,8 @@ export interface Excerpt {
   readonly to: number
   /** Converts a `seq` of the input; undefined if the excerpt lacks that event. */
   readonly seqOf: (seq: number | undefined) => number | undefined
+  /** The coverage of each gap-free segment, with its first event. Empty for a trace. */
+  readonly segments: ReadonlyArray<Segment>
   /** The excerpt's last event about the violation's object. */
   readonly lastOfObject: number | undefined
 }
@@ -45,6 +51,10 @@ class Window {
   readonly #earlier = new Map<string, Line>()
   #lines: Array<Line> = []
   #changes = 0
+  /** With the `seq` of the input. */
+  readonly #segments: Array<Segment> = []
+  #pending: Coverage | undefined
+  #hasDroppedObjects = false
   isFull = false
 
   constructor(bounds: Bounds, pinned: ReadonlySet<string | undefined>) {
@@ -52,7 +62,14 @@ class Window {
     this.#pinned = pinned
   }
 
+  /** The next event is the first of a segment. */
+  begin(coverage: Coverage | undefined): void {
+    this.#pending = coverage
+  }
+
   add(line: Line): void {
+    if (this.#pending !== undefined) this.#segments.push({ seq: line.seq, coverage: this.#pending })
+    this.#pending = undefined
     this.#lines.push(line)
     if (isChange(line.event)) this.#changes++
     const { changes, events } = this.#bounds
@@ -74,7 +91,9 @@ class Window {
     this.#lines = this.#lines.slice(dropped)
     for (const [uid, line] of this.#earlier) {
       if (this.#earlier.size <= changes) break
-      if (!this.#pinned.has(objectOf(line).object)) this.#earlier.delete(uid)
+      if (this.#pinned.has(objectOf(line).object)) continue
+      this.#earlier.delete(uid)
+      this.#hasDroppedObjects = true
     }
   }
 
@@ -86,8 +105,11 @@ class Window {
       const { cause, ...rest } = line
       return cause === undefined || !seqs.has(cause) ? { ...rest, seq } : { ...line, seq, cause: seqs.get(cause)! }
     })
+    const from = this.#lines[0]?.seq ?? 0
+    const segments = this.#hasDroppedObjects ? [{ seq: 0, coverage: noCoverage() }]
+      : this.#segments.map(({ coverage, seq }) => ({ coverage, seq: seq <= from ? 0 : seqs.get(seq)! }))
     return {
-      lines, from: this.#lines[0]?.seq ?? 0, to: this.#lines.at(-1)?.seq ?? -1, seqOf: (seq) => seqs.get(seq ?? -1),
+      segments, lines, from, to: this.#lines.at(-1)?.seq ?? -1, seqOf: (seq) => seqs.get(seq ?? -1),
       lastOfObject: object === undefined ? undefined
         : lines.findLast((line) => isChange(line.event) && objectOf(line).object === object)?.seq
     }
@@ -119,7 +141,10 @@ export const readExcerpts = async <T extends Target>(
     timestampOf(at_ms) >= at && (object === undefined || window.excerpt(object).lastOfObject !== undefined)
   try {
     await read({
-      begin: () => void (bounds.endsAtGaps && (window = new Window(bounds, pinned))),
+      begin: (_, coverage) => {
+        if (bounds.endsAtGaps || bounds.isLastSegment === true) window = new Window(bounds, pinned)
+        window.begin(coverage)
+      },
       line: (line) => {
         window.add(line)
         lastSeq = line.seq

@@ -129,7 +129,8 @@ describe("at the end of a recording", () => {
       const job = { metadata: { name: "j" }, status: { startTime: at(0), terminating: 1 },
         spec: { parallelism: 1, completions: 1, backoffLimit: 6, podReplacementPolicy, selector, template } }
       const namespaces = [{ metadata: { name: "shop" }, spec: {}, status: { phase: "Active" } }]
-      return violated({ jobs: [job], namespaces, pods: [own] }, [[1, "MODIFIED", "pods", deleted(own, 1)]], 20)
+      const lists = { events: [], jobs: [job], namespaces, pods: [own] }
+      return violated(lists, [[1, "MODIFIED", "pods", deleted(own, 1)]], 20)
     }
     expect(await check("Failed")).toEqual([])
     expect(await check("TerminatingOrFailed")).toEqual(["job.converges"])

@@ -94,12 +94,6 @@ describe("a recording", () => {
     const [result, original] = [await check(shifted), await check(lines)]
     expect(result).toMatchObject({ verdict: "held", gaps: [], notes: [], lines: original.lines })
   })
-  it("of another minor version of Kubernetes gets a note", async () => {
-    const [header, ...lines] = linesIn(realFile("scale.ndjson.gz"))
-    const notesOn = async (apiserver) => (await check([{ ...header, versions: { apiserver } }, ...lines])).notes
-    expect(await notesOn("v1.34.3-eks-1")).toEqual([expect.stringContaining("ran Kubernetes 1.34")])
-    expect(await notesOn("v1.36.9")).toEqual([])
-  })
   it("may have pods without a generation, as before Kubernetes 1.33", async () => {
     const lines = linesIn(realFile("scale.ndjson.gz"))
     for (const { object, resource } of lines) if (resource === "pods") delete object?.metadata.generation

@@ -4,9 +4,13 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
 import { judgeFiles } from "#properties/harness/judge/check.ts"
-import { needAllNamespaces } from "#properties/harness/judge/check/namespace.ts"
 import { realRecords } from "#traces/fixtures/real.ts"
 
+const needAllNamespaces = [
+  "scheduler.feasible-pod-scheduled", "scheduler.bound-node-feasible", "storage.pod-with-claims-runs",
+  "scheduler.pod-affinity-respected", "scheduler.binds-promptly", "scheduler.converges",
+  "garbage-collector.owner-finalized", "garbage-collector.converges"
+]
 const directory = mkdtempSync(join(tmpdir(), "plimsoll-namespace-"))
 afterAll(() => rmSync(directory, { recursive: true }))
 
@@ -69,7 +73,7 @@ it("does not expect a pod to be scheduled on a node that other namespaces may ha
 it("does not expect the collection of objects whose owners or dependents are in other namespaces", async () => {
   const ownerReferences = [{ apiVersion: "v1", kind: "Pod", name: "operator", uid: "operator" }]
   const terminating = { deletionTimestamp: "2026-01-01T00:00:00Z", deletionGracePeriodSeconds: 0,
-    finalizers: ["foregroundDeletion"] }
+    finalizers: ["orphan"] }
   const recording = still({ pods: ["v1", "Pod"],
     leases: ["coordination.k8s.io/v1", "Lease",
       { metadata: metadata("lock", { namespace: "other", ownerReferences }), spec: {} }],

@@ -17,6 +17,7 @@ export const skipReasons = {
   "in-recording": ["irrelevant", "writes that the recording or watch shows"],
   "container-log": ["irrelevant", "container logs"],
   "other-log": ["irrelevant", "entries of other logs"],
+  "damaged-file": ["irrelevant", "damaged, so the file was skipped"],
   "other-file": ["irrelevant", "not an input of judge"],
   "no-body": ["unusable", "writes logged without a response body"],
   "unknown-object": ["unusable", "writes to objects whose state the input does not show"],

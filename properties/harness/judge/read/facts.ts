@@ -1,5 +1,6 @@
 /** What the readers learn about their input besides the events. */
 import type { Account } from "#properties/harness/judge/read/account.ts"
+import type { Declared } from "#properties/harness/judge/read/covers-flag.ts"
 import type { Streams } from "#properties/harness/judge/read/streams.ts"
 
 /** A resource of which the input shows only a part, or nothing. */
@@ -13,8 +14,14 @@ export interface Shortfall {
 export interface Facts {
   /** From the header of a recording: the flags that differ from the defaults, by component. */
   flags: Readonly<Record<string, unknown>>
-  /** From the header of a recording that covers one namespace only. */
-  namespace?: string
+  /** From the header of a recording: the Kubernetes release of the API server, such as "1.34". */
+  release?: string | undefined
+  /** The namespaces that were asked for, as a recording's header or the user says. Undefined for all. */
+  namespaces?: ReadonlyArray<string> | undefined
+  /** True while the input that is being read does not say which namespaces were asked for. */
+  infersNamespaces?: boolean
+  /** What --covers says about a dump or a watch. */
+  readonly declared: Declared
   /** Whether arrival times are known. */
   hasTimes: boolean
   /** Whether the input has every version of each object. */
@@ -32,6 +39,8 @@ export interface Facts {
   /** One for each file. */
   readonly accounts: Array<Account>
   readonly shortfalls: Array<Shortfall>
+  /** Why each damaged file of a directory was skipped. */
+  readonly damaged: Array<string>
   /** Resources with objects that the input never shows. */
   readonly partial: Set<string>
 }

@@ -7,17 +7,18 @@
  */
 import type { Line } from "#model/events.ts"
 import { chartOf } from "#model/observed.ts"
+import { Coverage } from "#properties/framework/history/coverage.ts"
 import {
   atRevision, type Change, type ForeignObject, type Gap, type Observation, justAfter, type Listed, revisionOf,
   type RequestSeen
 } from "#properties/harness/judge/read/observations.ts"
-import type { Shortfall } from "#properties/harness/judge/read/facts.ts"
+import type { Facts, Shortfall } from "#properties/harness/judge/read/facts.ts"
 import { displayName } from "#properties/harness/judge/read/resource.ts"
 
 /** Receives the gap-free segments. */
 export interface Sink {
-  /** `resources`: those that the segment has in full. Absent if that is known only at the end of the input. */
-  begin(at_ms: number, resources?: ReadonlySet<string>): void
+  /** `hasLists` is false if the segment's resources are known only at the end of the input. A trace has no coverage. */
+  begin(at_ms: number, coverage?: Coverage, hasLists?: boolean): void
   line(line: Line, where: string): void
   /** `why` describes a gap. `isLast`: the input ends here; by default true if there is no gap. */
   end(at_ms: number, why: string | undefined, isLast?: boolean): void
@@ -47,8 +48,14 @@ const skipInGap = ({ account, where, wheres }: Listed): void => {
   for (const one of wheres?.values() ?? [where]) account?.skip("gap", one)
 }
 
+/** What the readers know about the coverage. It is read at the start of each segment. */
+export type KnownExtent = Pick<Facts, "infersNamespaces" | "namespaces" | "partial">
+
 export class Segmenter {
   readonly #sink: Sink
+  readonly #known: KnownExtent
+  /** That of the current or last segment. */
+  coverage = new Coverage()
   /** By resource, then by uid. */
   readonly #present = new Map<string, Map<string, LocatedObject>>()
   /** Resources whose next list the next segment waits for. */
@@ -74,8 +81,9 @@ export class Segmenter {
   readonly partial = new Set<string>()
   readonly shortfalls = new Map<string, Shortfall>()
 
-  constructor(sink: Sink) {
+  constructor(sink: Sink, known: KnownExtent = { partial: new Set() }) {
     this.#sink = sink
+    this.#known = known
   }
 
   onEvent(observation: Observation): void {
@@ -83,6 +91,7 @@ export class Segmenter {
     if (observation.what === "told") return this.#onRequest(observation)
     if (observation.what === "incomplete") {
       this.#incomplete.add(observation.need)
+      this.coverage.end(observation.need, this.#at_ms)
       return this.#isRunning ? this.#sink.incomplete?.(observation.need) : undefined
     }
     this.#now_ms = Math.max(this.#now_ms, observation.at_ms)
@@ -141,6 +150,7 @@ export class Segmenter {
   #onGap({ isForGood, resource, where, why }: Gap): void {
     if (resource === "events") {
       this.#dropped.add(resource)
+      this.coverage.end(resource, this.#at_ms)
       return this.#noteShortfall(resource, why, where)
     }
     if (this.#dropped.has(resource)) return
@@ -172,6 +182,7 @@ export class Segmenter {
     for (const object of objects) present.set(object.metadata.uid, { object, where: wheres?.get(object) ?? where })
     if (this.#isRunning) {
       this.resources.add(resource)
+      this.coverage.begin(resource, this.#at_ms)
       for (const located of present.values()) this.#emitInitialObservation(resource, located)
       return
     }
@@ -185,13 +196,31 @@ export class Segmenter {
     this.#startRevision = this.#revision
     for (const [resource, listed] of this.#pendingLists) if (!this.#present.has(resource)) skipInGap(listed)
     this.#pendingLists.clear()
-    this.#sink.begin(this.#at_ms, this.#hasLists ? new Set(this.#present.keys()) : undefined)
+    this.coverage = this.#coverageOfSegment()
+    this.#sink.begin(this.#at_ms, this.coverage, this.#hasLists)
     for (const need of this.#incomplete) this.#sink.incomplete?.(need)
     const all = [...this.#present].flatMap(([resource, objects]) => {
       this.resources.add(resource)
       return [...objects.values()].map((located) => ({ ...located, resource }))
     })
     for (const located of all.sort(byAge)) this.#emitInitialObservation(located.resource, located)
+  }
+  #coverageOfSegment(): Coverage {
+    const { infersNamespaces, namespaces, partial } = this.#known
+    // Every cluster has kube-system, so a list of Namespaces without it was filtered.
+    const listed = [...(this.#present.get("namespaces")?.values() ?? [])].map(({ object }) => object.metadata.name)
+    const isFiltered = this.#hasLists && this.#known.infersNamespaces === undefined && namespaces === undefined &&
+      listed.length > 0 && !listed.includes("kube-system")
+    const coverage = new Coverage({
+      resources: this.#hasLists ? this.#present.keys() : undefined,
+      incomplete: [...partial, ...this.#incomplete, ...this.#dropped],
+      namespaces: isFiltered ? listed : namespaces,
+      infersNamespaces: infersNamespaces === true || isFiltered
+    })
+    for (const [resource, objects] of this.#present) {
+      for (const { object } of objects.values()) coverage.noteObject(resource, object.metadata.namespace)
+    }
+    return coverage
   }
   #stop(why: string | undefined, isLast = false): void {
     if (this.#isRunning) this.#sink.end(this.#at_ms, why, isLast)

@@ -1,12 +1,15 @@
 /** Opens the files of `judge` and recognises the form of each. */
+import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { headLength, type Input, openInput } from "#properties/harness/engine/files/input.ts"
-import { findFiles } from "#properties/harness/engine/files/paths.ts"
+import { type FoundFile, findFiles } from "#properties/harness/engine/files/paths.ts"
 import type { InputRecord, Parsed } from "#properties/harness/engine/files/record.ts"
 import { firstRecordsOf, recordsOf } from "#properties/harness/engine/files/records.ts"
 import {
   describeFileKind, type FileKind, fileKindOf, wrongFileKindError
 } from "#properties/harness/engine/files/file-kind.ts"
 import { Account, type Form } from "#properties/harness/judge/read/account.ts"
+import { snapshotsAmong } from "#properties/harness/judge/read/bare-objects.ts"
+import { type Damage, damageOf, resourcesAffectedBy } from "#properties/harness/judge/read/damage.ts"
 import { unwrap } from "#properties/harness/judge/read/formats/audit/envelopes.ts"
 import { BadInputFile, isStored } from "#properties/harness/judge/read/observations.ts"
 import type { Facts } from "#properties/harness/judge/read/facts.ts"
@@ -20,6 +23,8 @@ export interface Opened {
   readonly isInDirectory: boolean
   /** The first few records, if they are complete within the head of the file. */
   readonly firstRecords: ReadonlyArray<Parsed>
+  /** Set if the file lies in a directory and cannot be read. Its form is then "other". */
+  readonly damage?: Damage | undefined
   /** What the report must say about the file. */
   readonly note?: string | undefined
 }
@@ -60,20 +65,52 @@ const formOf = ({ head }: Input, records: ReadonlyArray<Parsed>, fileKind: FileK
   return forms[0] ?? (isLong ? formOfLongRecord(head) : undefined) ?? formsByFileKind.get(fileKind) ?? "other"
 }
 
-/** Throws BadInput for a file of the wrong kind, unless it merely lies in a directory that has usable files. */
+/** Stands for a file whose first bytes cannot be read. */
+const unreadableFile = (name: string, { message }: BadInput): Opened => {
+  const bytes = { size: 0, read: 0 }
+  const input: Input = { name, head: "", isRereadable: true, isCut: false, bytes, chunks: async function* () {} }
+  const damage = { message, kinds: undefined }
+  return { input, form: "other", fileKind: "binary", isInDirectory: true, firstRecords: [], damage }
+}
+
+/** The damage of a snapshot shows when it is read. The readers of watches and audit logs pass over damaged lines. */
+const damageBeforeReading = async ({ fileKind, firstRecords, form, input }: Opened): Promise<Damage | undefined> => {
+  if (form === "recording") return damageOf(input, ["damaged", "text"])
+  const mayHoldObjects = ["json", "yaml", "manifest"].includes(fileKind) && /\bapiVersion\b/.test(input.head)
+  const isUnrecognized = form === "other" && mayHoldObjects && firstRecords.length === 0
+  return isUnrecognized ? damageOf(input, ["damaged", "cut"]) : undefined
+}
+
+const openFile = async ({ isInDirectory, path }: FoundFile, keepsPipes: boolean): Promise<Opened> => {
+  const input = await openInput(path, keepsPipes)
+  const fileKind = fileKindOf(input.head)
+  const records = fileKind === "binary" || fileKind === "archive" ? [] : firstRecordsOf(input)
+  const form = formOf(input, records, fileKind)
+  if (form === "other" && !isInDirectory && fileKind !== "empty") await rejectFile(input, fileKind)
+  const opened: Opened = { input, form, fileKind, isInDirectory, firstRecords: records.slice(0, 5) }
+  const damage = isInDirectory ? await damageBeforeReading(opened) : undefined
+  return damage === undefined ? opened : { ...opened, form: "other", damage }
+}
+
+/** Throws BadInput for a damaged file or one of the wrong kind, unless it lies in a directory that has usable files. */
 export const openFiles = async (paths: ReadonlyArray<string>, keepsPipes = false): Promise<ReadonlyArray<Opened>> => {
   const files: Array<Opened> = []
-  for (const { isInDirectory, path } of findFiles(paths)) {
-    const input = await openInput(path, keepsPipes)
-    const fileKind = fileKindOf(input.head)
-    const records = fileKind === "binary" || fileKind === "archive" ? [] : firstRecordsOf(input)
-    const form = formOf(input, records, fileKind)
-    if (form === "other" && !isInDirectory && fileKind !== "empty") await rejectFile(input, fileKind)
-    files.push({ input, form, fileKind, isInDirectory, firstRecords: records.slice(0, 5) })
+  for (const found of findFiles(paths)) {
+    try {
+      files.push(await openFile(found, keepsPipes))
+    } catch (error) {
+      if (!found.isInDirectory || !(error instanceof BadInput)) throw error
+      files.push(unreadableFile(found.path, error))
+    }
   }
   const [first] = files
-  if (first !== undefined && files.every(({ form }) => form === "other")) await rejectFile(first.input, first.fileKind)
-  return files
+  if (first !== undefined && files.every(({ form }) => form === "other")) {
+    const { damage } = files.find((file) => file.damage !== undefined) ?? {}
+    if (damage !== undefined) throw new BadInputFile(damage.message)
+    await rejectFile(first.input, first.fileKind)
+  }
+  const snapshots = await snapshotsAmong(files.filter(({ form }) => form === "watch").map(({ input }) => input))
+  return files.map((file) => snapshots.has(file.input) ? { ...file, form: "snapshot" } : file)
 }
 
 /** Reads a little of plain text first, since an exceeded limit or a syntax error says more than the file's kind. */
@@ -88,13 +125,22 @@ const rejectFile = async (input: Input, fileKind: FileKind): Promise<never> => {
   throw wrongFileKindError(input.name, fileKind, expected)
 }
 
+/** What the file may have held is unknown from here on. */
+export const skipDamaged = (account: Account, damage: Damage, facts: Facts): void => {
+  account.read()
+  account.skip("damaged-file", damage.message)
+  facts.damaged.push(damage.message)
+  for (const resource of resourcesAffectedBy(damage)) facts.partial.add(resource)
+}
+
 /** Opens an account for the file. */
 export const sourceOf = (opened: Opened, facts: Facts): Source => {
   const { form, input, isInDirectory, fileKind } = opened
   const account = new Account(input.name, form, isInDirectory)
   facts.accounts.push(account)
   if (opened.note !== undefined) facts.notes.push(`${input.name}: ${opened.note}`)
-  if (form === "other" && fileKind !== "empty") {
+  if (opened.damage !== undefined) skipDamaged(account, opened.damage, facts)
+  else if (form === "other" && fileKind !== "empty") {
     account.read()
     account.skip("other-file", `${input.name} (${describeFileKind(fileKind)})`)
   }

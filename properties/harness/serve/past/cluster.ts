@@ -2,6 +2,7 @@
 import type { ApiResource } from "#impl/http/api-resources.ts"
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
+import { builtInKind } from "#model/kinds/catalogue.ts"
 import { isChange } from "#properties/framework/history.ts"
 import {
   type Cache,
@@ -10,14 +11,17 @@ import {
   corruptionText,
   selects
 } from "#properties/harness/engine/explain/caches.ts"
-import { epochOf_ms, type Timeline } from "#properties/harness/engine/explain/moment.ts"
+import { epochOf_ms, type Segment, type Timeline } from "#properties/harness/engine/explain/moment.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { withoutSecretValues } from "#properties/harness/engine/report/secret-values.ts"
 import { mapChildren } from "#properties/harness/engine/secrets/values.ts"
+import { derivedEndpoints } from "#properties/harness/serve/past/endpoints.ts"
 import { addEvents } from "#properties/harness/serve/past/events.ts"
 import { resourcesOf } from "#properties/harness/serve/past/resources.ts"
-import { Versions } from "#properties/harness/serve/past/versions.ts"
+import { servedName, Versions } from "#properties/harness/serve/past/versions.ts"
 import { withCurrentObjects } from "#traces/early-shape.ts"
+
+const slices = "endpointslices"
 
 /** Clients decode `data` from base64, so the text that stands for a value is encoded too. */
 const withEncodedData = (line: Line): Line => {
@@ -58,11 +62,13 @@ export class PastCluster {
   /** The process whose caches it shows. */
   readonly viewer: string | undefined
   readonly #versions: Versions
+  readonly #segments: ReadonlyArray<Segment>
   #hasEvents = false
 
   constructor(trace: Timeline, view?: string) {
     const lines = withCurrentObjects(trace.lines)
-    this.trace = withHiddenSecrets({ header: trace.header, lines })
+    this.trace = { ...trace, ...withHiddenSecrets({ header: trace.header, lines }) }
+    this.#segments = trace.segments ?? []
     this.epoch_ms = epochOf_ms(lines)
     this.viewer = view === undefined ? undefined : processNamed(view, lines)
     this.#versions = new Versions(this.trace.lines)
@@ -87,6 +93,10 @@ export class PastCluster {
       this.#hasEvents = true
       addEvents(this.#versions, this.trace.lines, this.epoch_ms)
     }
+    if (resource === "endpoints" && this.viewer === undefined) {
+      const derived = derivedEndpoints(this.objectsAt("services", seq).values(), this.objectsAt(slices, seq).values())
+      return new Map([...derived, ...this.#versions.at(resource, seq)])
+    }
     if (this.viewer === undefined || resource === "events") return this.#versions.at(resource, seq)
     return new Map(this.#cachesAt(resource, seq).flatMap((cache) => this.#objectsIn(cache, seq)))
   }
@@ -99,12 +109,25 @@ export class PastCluster {
     return [...objects].filter(([, object]) => selects(cache, object))
   }
 
+  /** `resources` are the requested one, and the one from which it is derived. */
+  #coverageWarnings(resources: ReadonlyArray<string>, seq: number): ReadonlyArray<string> {
+    if (this.#isSimulated) return []
+    const coverage = this.#segments.findLast((segment) => segment.seq <= seq)?.coverage
+    const covered = coverage?.resources.map(servedName) ?? [...this.#versions.samples.keys()]
+    if (resources.some((resource) => covered.includes(resource))) {
+      const names = coverage?.namespaces?.join(", ")
+      const isWhole = names === undefined || builtInKind(resources[0]!)?.namespaced === false
+      return isWhole ? [] : [`the file covers only these namespaces: ${names || "none"}`]
+    }
+    if (this.#versions.samples.has(resources[0]!)) return [`the file may lack some ${resources[0]}`]
+    return [`the file has no ${resources[0]}; the cluster may have had some`]
+  }
+
   /** What a client must know to read the objects of this resource correctly. */
   warningsAt(resource: string, seq: number): ReadonlyArray<string> {
     if (resource === "events") return []
     if (this.viewer === undefined) {
-      if (this.#isSimulated || this.#versions.samples.has(resource)) return []
-      return [`the file has no ${resource}; the cluster may have had some`]
+      return this.#coverageWarnings(resource === "endpoints" ? [resource, slices] : [resource], seq)
     }
     const caches = this.#cachesAt(resource, seq)
     if (caches.length === 0) return [`${this.viewer} reports no cache of ${resource} at this moment`]

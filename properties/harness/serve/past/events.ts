@@ -57,6 +57,7 @@ const ofKubelet = ({ entity, event }: Line): Omit<Occurrence, "component"> | und
     case "container.started":
       return { about: event.podUid, reason: "Started", message: `Started container ${event.name}` }
     case "podWorker.terminating":
+      if (event.reason === "finished") return undefined
       return { about, reason: "Killing", message: `Stopping the containers (${event.reason})` }
     case "probe.failed":
       return {

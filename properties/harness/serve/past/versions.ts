@@ -14,7 +14,7 @@ interface Version {
 }
 
 /** A recording calls a resource that it does not check "plural@group". */
-const servedName = (resource: string): string => {
+export const servedName = (resource: string): string => {
   const [plural = "", group] = resource.split("@")
   return group === undefined || builtInKind(plural)?.group === group ? plural : `${plural}.${group}`
 }

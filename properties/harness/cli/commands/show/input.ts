@@ -2,19 +2,24 @@
 import { statSync } from "node:fs"
 import type { Bounds } from "#properties/harness/judge/check/excerpts.ts"
 import { completeTrace } from "#properties/harness/judge/complete-trace.ts"
+import { damagedText } from "#properties/harness/judge/read/damage.ts"
+import type { Timeline } from "#properties/harness/engine/explain/moment.ts"
 import { readTrace, type StoredTrace } from "#properties/harness/engine/mode/stored.ts"
 import { BadInput, nameOf } from "#properties/harness/engine/files/bad-input.ts"
 import { fileKindOf } from "#properties/harness/engine/files/file-kind.ts"
 import { openInput } from "#properties/harness/engine/files/input.ts"
 import { findFiles } from "#properties/harness/engine/files/paths.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
+import { plural, sumOf } from "#properties/harness/engine/counts.ts"
 
-export interface Shown extends StoredTrace {
+export interface Shown extends StoredTrace, Pick<Timeline, "isSnapshot" | "segments"> {
   /** How the events differ from the file's. */
   readonly notes?: ReadonlyArray<string>
 }
 
 const bounds: Bounds = { events: 1_000_000, changes: 50_000, endsAtGaps: false }
+/** A snapshot is in memory already. */
+const ofSnapshot: Bounds = { events: Infinity, changes: Infinity, endsAtGaps: false, isLastSegment: true }
 
 /** The trace of a run or of a search has its input or its violation in the header, and needs no check. */
 const isOwnTrace = async (file: string): Promise<boolean> => {
@@ -34,18 +39,28 @@ const readOwnTrace = async (file: string): Promise<Shown> => {
 }
 
 /** For `judge`'s inputs, the header has the first violation that `judge` finds, if any. Rejects with BadInput. */
-export const readShown = async (file: string): Promise<Shown> => {
+export const readShown = async (file: string, covers: ReadonlyArray<string> = []): Promise<Shown> => {
   if (await isOwnTrace(file)) return readOwnTrace(file)
-  const [{ judgeInput }, { firstViolations, readJudgedTraces }] = await Promise.all([
+  const [{ judgeInput }, { firstViolations, isSnapshotInput, readJudgedTraces }] = await Promise.all([
     import("#properties/harness/judge/check.ts"), import("#properties/harness/judge/judged-traces.ts")])
-  const judgement = await judgeInput([file], { keepsPipes: true, completeTrace })
+  const judgement = await judgeInput([file], { keepsPipes: true, completeTrace, covers })
   const { header, judged } = judgement
   if (judged.lines === 0 && header === undefined) {
     const { conclusionOf } = await import("#properties/harness/judge/evidence.ts")
     throw new BadInput({ message: `${nameOf(file)} has no event to show: ${conclusionOf(judged).sentence}` })
   }
-  let shown: StoredTrace | undefined
-  await readJudgedTraces(judgement, firstViolations(judged).slice(0, 1), bounds, (trace) => { shown = trace })
-  const isPart = shown!.lines.length < judged.lines
+  const isSnapshot = isSnapshotInput(judged)
+  let shown: Shown | undefined
+  await readJudgedTraces(judgement, firstViolations(judged).slice(0, 1), isSnapshot ? ofSnapshot : bounds, (trace) => {
+    shown = trace
+  })
+  for (const why of judged.damaged) console.error(`plimsoll: warning: ${damagedText(why)}.`)
+  const skipped = judged.inputs.flatMap((input) => input.skipped).filter(({ reason }) => reason === "not-stored")
+  if (isSnapshot && skipped.length > 0) {
+    const objects = plural(sumOf(skipped, ({ count }) => count), "object")
+    const { first } = skipped[0]!
+    console.error(`plimsoll: warning: ${objects} without a uid or a resourceVersion cannot be shown (${first}).`)
+  }
+  const isPart = !isSnapshot && shown!.lines.length < judged.lines
   return { ...shown!, notes: isPart ? [`Only a part of the file was read: ${shown!.header.why}.`] : [] }
 }

@@ -17,6 +17,8 @@ import { explainObject, explainTrace, type Explanation } from "#properties/harne
 import { chainLines } from "#properties/harness/engine/explain/link.ts"
 import { defaultMoment, momentOf } from "#properties/harness/engine/explain/moment.ts"
 import { stepsIn, timedStepText } from "#properties/harness/engine/explain/steps.ts"
+import { stuckInSnapshot } from "#properties/harness/engine/explain/subjects.ts"
+import { stuckText } from "#properties/harness/cli/commands/show/stuck.ts"
 
 export interface ShowFlags {
   readonly file: string
@@ -25,6 +27,7 @@ export interface ShowFlags {
   readonly at: string | undefined
   readonly object?: string | undefined
   readonly command?: ReadonlyArray<string>
+  readonly covers?: ReadonlyArray<string>
   readonly serve?: boolean
   readonly view?: string | undefined
   readonly chart: string | undefined
@@ -82,7 +85,7 @@ export const show = async (flags: ShowFlags): Promise<number> => {
   if (html !== undefined && (chart !== "" || last !== undefined)) {
     throw new BadInput({ message: "--html takes no --chart or --last: the page has filters of its own" })
   }
-  const stored = await readShown(file)
+  const stored = await readShown(file, flags.covers)
   const moment = flags.at === undefined ? defaultMoment(stored) : momentOf(flags.at, stored)
   if (flags.serve || command.length > 0) {
     const { showCluster } = await import("#properties/harness/cli/commands/show/cluster.ts")
@@ -93,6 +96,12 @@ export const show = async (flags: ShowFlags): Promise<number> => {
   const trace = withoutSecretValues(stored)
   const { header } = trace
   if (flags.format !== undefined) return showAs(trace, { ...flags, at })
+  const isBrief = trace.isSnapshot === true && !all && chart === "" && last === undefined
+  const stuck = trace.isSnapshot === true && why && object === undefined ? stuckInSnapshot(trace) : undefined
+  if (stuck !== undefined && isBrief && !json) {
+    console.log([...heading(trace, namesIn(trace.lines)), ...stuckText(stuck, trace)].join("\n"))
+    return 0
+  }
   let explained: Explanation | undefined
   if (object !== undefined) explained = explainObject(trace, uidNamed(object, trace.lines, moment.seq), moment)
   else if (why) explained = explainTrace(trace, at)
@@ -101,13 +110,17 @@ export const show = async (flags: ShowFlags): Promise<number> => {
     last === 0 ? [] : lines.filter((line) => line.chart.startsWith(chart)).slice(-(last ?? Infinity))
   if (json) {
     console.log(JSON.stringify({ header, at: seq, lines: filtered(explained?.lines ?? trace.lines), actors, seen,
-      ...explained === undefined ? {} : { relevant: explained.relevant, chain: explained.chain } }))
+      ...explained === undefined ? {} : { relevant: explained.relevant, chain: explained.chain }, stuck }))
     return 0
   }
   const names = namesIn(trace.lines)
   const mark = object !== undefined || (header.broke ?? at) === undefined ? undefined : seq
   if (explained === undefined) {
     console.log([...heading(trace, names), ...rows(filtered(trace.lines), mark)].join("\n"))
+    return 0
+  }
+  if (isBrief) {
+    console.log(row("Why", ...chainLines(explained.chain)))
     return 0
   }
   const allEvents = filtered(allEventsOf(explained))

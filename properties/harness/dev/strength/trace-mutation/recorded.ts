@@ -57,7 +57,7 @@ export const rejected = (
 ): Rejected | undefined => {
   const facts = newFacts()
   const checker = new ExternalChecker({ charts, properties, limits: () => limitsOf(facts.flags) })
-  const segments = new Segmenter(checker)
+  const segments = new Segmenter(checker, facts)
   const order = new Order()
   const reader = new RecordingReader(facts)
   let into: Array<Observation> = []

@@ -4,7 +4,7 @@
  */
 import { isOpenResource } from "#model/kinds/catalogue.ts"
 import { epoch_ms } from "#model/limits.ts"
-import { kubeletVersion } from "#model/limits/kubelet.ts"
+import { releaseOf } from "#properties/other-releases.ts"
 import { kindOf } from "#model/observed.ts"
 import { Account } from "#properties/harness/judge/read/account.ts"
 import {
@@ -33,11 +33,6 @@ interface Placed {
 
 /** Format 2 adds `namespace` to the header. */
 const recordingFormats: ReadonlyArray<unknown> = [1, 2]
-/** Properties relate these cluster-scoped resources to the objects of every namespace. */
-const spanningNamespaces = ["ipaddresses", "persistentvolumes", "volumeattachments"]
-
-const minorOf = (version: unknown): string | undefined =>
-  typeof version === "string" ? /^v?(\d+\.\d+)/.exec(version)?.[1] : undefined
 
 export class RecordingReader {
   readonly #facts: Facts
@@ -86,15 +81,10 @@ export class RecordingReader {
     }
     this.#facts.flags = { ...this.#facts.flags, ...(flags as object | undefined) }
     if (typeof namespace === "string") {
-      this.#facts.namespace = namespace
-      for (const resource of spanningNamespaces) this.#facts.partial.add(resource)
+      this.#facts.namespaces = [namespace]
       this.#facts.notes.push(`${where}: only the namespace ${namespace} was recorded`)
     }
-    const [recorded, specified] = [versions?.apiserver, kubeletVersion].map(minorOf)
-    if (recorded !== undefined && recorded !== specified) {
-      this.#facts.notes.push(`${where}: the cluster ran Kubernetes ${recorded}, and the properties describe ` +
-        `${specified}; a violation may be a difference between the two`)
-    }
+    this.#facts.release = releaseOf(versions?.apiserver) ?? this.#facts.release
     this.#account.skip("control", where)
   }
 

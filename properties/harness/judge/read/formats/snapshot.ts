@@ -1,56 +1,105 @@
 /**
- * Reads snapshots: the lists that `kubectl get -o json|yaml` and `kubectl cluster-info dump` print. The files of one
- * command form one snapshot. A name that comes again in a later list, at another revision, begins the next snapshot.
+ * Reads a snapshot: the lists and objects that `kubectl get -o json|yaml` and `kubectl cluster-info dump` print, and
+ * that a support bundle or a must-gather holds. All files form one moment. If an object comes at several revisions,
+ * the moment has its newest version, and the older ones are checked apart.
  */
 import type { Parsed } from "#properties/harness/engine/files/record.ts"
 import type { Account } from "#properties/harness/judge/read/account.ts"
-import { type ForeignObject, isStored, itemsOf, type Listed, revisionOf } from
-  "#properties/harness/judge/read/observations.ts"
-import { resourceOf } from "#properties/harness/judge/read/resource.ts"
 import { newestTimestamp_ms } from "#properties/harness/judge/read/formats/watch.ts"
+import {
+  type ForeignObject,
+  isStored,
+  itemsOf,
+  type Listed,
+  revisionOf
+} from "#properties/harness/judge/read/observations.ts"
+import { resourceOf } from "#properties/harness/judge/read/resource.ts"
 
 export const isList = (value: object): boolean =>
   "items" in value && (!("kind" in value) || String(value.kind).endsWith("List"))
 
-export class SnapshotReader {
-  readonly #onSnapshot: (lists: ReadonlyArray<Listed>) => void
-  /** The file and line of each object, by resource. */
-  #locations = new Map<string, Map<ForeignObject, string>>()
-  /** By resource and name: the revision, and the list that had the object. */
-  readonly #lastSeen = new Map<string, { readonly revision: number; readonly list: object }>()
-  #at_ms = -Infinity
+interface Entry {
+  readonly resource: string
+  readonly object: ForeignObject
+  readonly where: string
+  /** The list that had the object. Two objects of one name in one list are a violation, and no two versions. */
+  readonly list: object
+}
 
-  constructor(onSnapshot: (lists: ReadonlyArray<Listed>) => void) {
-    this.#onSnapshot = onSnapshot
+/** The resource of a list such as a PodList. A List does not say what was asked for. */
+const listedResource = ({ apiVersion, kind }: ForeignObject): string | undefined =>
+  typeof kind === "string" && kind !== "List" ? resourceOf(apiVersion, kind.replace(/List$/, "")) : undefined
+
+const listsOf = (entries: ReadonlyArray<Entry>, emptyResources: Iterable<string>): ReadonlyArray<Listed> => {
+  const byResource = new Map([...emptyResources].map((resource) => [resource, new Map<ForeignObject, string>()]))
+  let newest_ms = -Infinity
+  for (const { object, resource, where } of entries) {
+    byResource.set(resource, (byResource.get(resource) ?? new Map()).set(object, where))
+    newest_ms = Math.max(newest_ms, newestTimestamp_ms(object))
+  }
+  const at_ms = Number.isFinite(newest_ms) ? newest_ms : 0
+  return [...byResource].map(([resource, wheres]) => {
+    return { what: "listed", at_ms, where: "", resource, revision: 0, objects: [...wheres.keys()], wheres }
+  })
+}
+
+export class SnapshotReader {
+  /** By resource and name. */
+  readonly #versions = new Map<string, Array<Entry>>()
+  readonly #listed: Set<string>
+  /** By uid: the resource and name of the first object that has it. */
+  readonly #holders = new Map<string, string>()
+  /** The resources of the objects that were skipped, because they lack a name, a uid or a resourceVersion. */
+  readonly incomplete = new Set<string>()
+  /** The number of objects that had the uid of another one. */
+  sharedUids = 0
+
+  /** The user has said that the snapshot covers these resources. */
+  constructor(covered: Iterable<string>) {
+    this.#listed = new Set(covered)
   }
 
   read({ itemLines, line, value }: Parsed, account: Account): void {
+    const resource = isList(value) ? listedResource(value as ForeignObject) : undefined
     const items = isList(value) ? itemsOf(value) : [value]
+    if (resource !== undefined && items.length === 0) this.#listed.add(resource)
     for (const [i, object] of items.entries()) {
       const where = `${account.file}:${itemLines?.get((value as { items?: Array<unknown> }).items?.[i]) ?? line}`
       account.read()
       if (isStored(object) && typeof object.kind === "string") this.#add(object, value, where, account)
-      else account.skip(typeof object.kind === "string" ? "not-stored" : "unrecognized", where)
+      else this.#skip(object, where, account)
     }
+  }
+
+  #skip({ apiVersion, kind }: ForeignObject, where: string, account: Account): void {
+    account.skip(typeof kind === "string" ? "not-stored" : "unrecognized", where)
+    if (typeof kind === "string") this.incomplete.add(resourceOf(apiVersion, kind))
+  }
+
+  /** A redactor may give all objects one uid, and a server may show one object as two kinds. Each stays an object. */
+  #withOwnUid(object: ForeignObject, key: string): ForeignObject {
+    const { uid } = object.metadata
+    if (!this.#holders.has(uid)) this.#holders.set(uid, key)
+    if (this.#holders.get(uid) === key) return object
+    return { ...object, metadata: { ...object.metadata, uid: `${uid}-${++this.sharedUids}` } }
   }
 
   #add(object: ForeignObject, list: object, where: string, account: Account): void {
     const resource = resourceOf(object.apiVersion, object.kind!)
     const key = `${resource} ${object.metadata.namespace}/${object.metadata.name}`
-    const previous = this.#lastSeen.get(key)
-    if (previous?.revision === revisionOf(object)) return void account.skip("duplicate", where)
-    if (previous !== undefined && previous.list !== list) this.end()
-    this.#lastSeen.set(key, { revision: revisionOf(object), list })
-    this.#at_ms = Math.max(this.#at_ms, newestTimestamp_ms(object))
-    this.#locations.set(resource, (this.#locations.get(resource) ?? new Map()).set(object, where))
+    const versions = this.#versions.get(key) ?? []
+    if (versions.some((other) => revisionOf(other.object) === revisionOf(object))) account.skip("duplicate", where)
+    else this.#versions.set(key, [...versions, { resource, object: this.#withOwnUid(object, key), where, list }])
   }
 
-  end(): void {
-    const at_ms = Number.isFinite(this.#at_ms) ? this.#at_ms : 0
-    const lists = [...this.#locations].map(([resource, wheres]): Listed =>
-      ({ what: "listed", at_ms, where: "", resource, revision: 0, objects: [...wheres.keys()], wheres }))
-    if (lists.length > 0) this.#onSnapshot(lists)
-    this.#locations = new Map()
-    this.#lastSeen.clear()
+  /** The lists of each set of superseded versions, and last those of the snapshot. Empty if it has no object. */
+  get moments(): ReadonlyArray<ReadonlyArray<Listed>> {
+    const byAge: Array<Array<Entry>> = []
+    for (const versions of this.#versions.values()) {
+      const newestFirst = versions.toSorted((a, b) => revisionOf(b.object) - revisionOf(a.object))
+      const lists = [...new Set(newestFirst.map(({ list }) => list))]
+      for (const entry of versions) (byAge[lists.indexOf(entry.list)] ??= []).push(entry)
+    }
+    return byAge.map((entries, age) => listsOf(entries, age === 0 ? this.#listed : [])).toReversed()
   }
 }

@@ -1,0 +1,52 @@
+/** The text of `show --why` on a snapshot. */
+import { type ObjectRef, refText } from "#properties/framework/object-ref.ts"
+import { chainLines } from "#properties/harness/engine/explain/link.ts"
+import type { Timeline } from "#properties/harness/engine/explain/moment.ts"
+import type { RootCause } from "#properties/harness/engine/explain/stuck.ts"
+import { plural, row } from "#properties/harness/engine/report/terminal.ts"
+import { displayName } from "#properties/harness/judge/read/resource.ts"
+
+const listLength_max = 104
+
+/** Breaks the list into lines that fit beside a label. */
+const listLines = (items: ReadonlyArray<string>): ReadonlyArray<string> => {
+  const lines: Array<string> = []
+  for (const item of items) {
+    const last = lines.at(-1)
+    if (last !== undefined && last.length + item.length < listLength_max) lines[lines.length - 1] = `${last}, ${item}`
+    else lines.push(item)
+  }
+  return lines
+}
+
+/** The objects that the cause's chain does not name. */
+const unnamedOf = ({ affected, chain, objects }: RootCause): ReadonlyArray<ObjectRef> => {
+  const named = new Set(chain.map(({ object }) => object?.uid))
+  return [...affected, ...objects].filter(({ uid }) => !named.has(uid))
+}
+
+const causeRows = (cause: RootCause, index: number): ReadonlyArray<string> => {
+  const unnamed = unnamedOf(cause).map(refText)
+  return [
+    row(`Cause ${index + 1}`, cause.says),
+    row("  Why", ...chainLines(cause.chain)),
+    ...(unnamed.length === 0 ? [] : [row("  Also stuck", ...listLines(unnamed))]),
+    ""
+  ]
+}
+
+const coverageRow = ({ segments = [] }: Timeline): string => {
+  const { namespaces, resources = [] } = segments.at(-1)?.coverage ?? {}
+  const scope =
+    namespaces === undefined ? ["in all namespaces"] : listLines(namespaces.map((name) => `namespace/${name}`))
+  return row("Covers", ...listLines(resources.map(displayName)), ...scope, "Any other object is unknown.")
+}
+
+export const stuckText = (causes: ReadonlyArray<RootCause>, snapshot: Timeline): ReadonlyArray<string> => {
+  const stuck = new Set(causes.flatMap(({ affected, objects }) => [...objects, ...affected].map(({ uid }) => uid)))
+  const summary =
+    causes.length === 0
+      ? "Nothing in the snapshot is stuck."
+      : `${plural(stuck.size, "object is", "objects are")} stuck, for ${plural(causes.length, "root cause")}.`
+  return [...causes.flatMap(causeRows), coverageRow(snapshot), "", summary]
+}

@@ -1,0 +1,47 @@
+/** Finds the Kubernetes release of a cluster's controllers, and counts what its differences from 1.36 exempt. */
+import type { Line } from "#model/events.ts"
+import { committed, isChange } from "#properties/framework/history.ts"
+import { releaseDifferences, releaseOf, specifiedRelease } from "#properties/other-releases.ts"
+
+const managerVersion = /\bkube-controller-manager(?:-\w+)?[/:](v[\d.]+)/
+
+export class ClusterRelease {
+  /** By the name of a difference: the cases that it has exempted. */
+  readonly cases: Record<string, number> = {}
+  readonly #recorded: () => string | undefined
+  #ofManager: string | undefined
+  /** The newest release of any kubelet. */
+  #ofKubelets: string | undefined
+
+  /** `recorded` returns the release in a recording's header. */
+  constructor(recorded: () => string | undefined) {
+    this.#recorded = recorded
+  }
+
+  /** The control plane may be newer than every kubelet, so kubelets of the specified release tell nothing. */
+  get release(): string | undefined {
+    const ofKubelets = this.#ofKubelets === specifiedRelease ? undefined : this.#ofKubelets
+    return this.#recorded() ?? this.#ofManager ?? ofKubelets
+  }
+
+  /** `agents` has the user agent of each write, by revision. */
+  onEvent(line: Line, agents?: ReadonlyMap<number, string>): void {
+    if (!isChange(line.event)) return
+    const pod = committed(line, "pods")?.object
+    const image = pod?.metadata.namespace === "kube-system" ? pod.spec?.containers?.[0]?.image : undefined
+    for (const text of [image, agents?.get(line.event.revision)]) {
+      if (typeof text === "string") this.#ofManager = releaseOf(managerVersion.exec(text)?.[1]) ?? this.#ofManager
+    }
+    const kubelet = releaseOf(committed(line, "nodes")?.object.status?.nodeInfo?.kubeletVersion)
+    if (kubelet !== undefined && kubelet.localeCompare(this.#ofKubelets ?? "", "en", { numeric: true }) > 0) {
+      this.#ofKubelets = kubelet
+    }
+  }
+
+  /** Adds those of the exemptions that are differences. */
+  count(exempted: Readonly<Record<string, number>>): void {
+    for (const { name } of releaseDifferences) {
+      if (exempted[name] !== undefined) this.cases[name] = (this.cases[name] ?? 0) + exempted[name]
+    }
+  }
+}
