@@ -138,21 +138,25 @@ const chart = decisionChart<View, Write>({
   view: {
     budget: "The cached PodDisruptionBudget.",
     pods: "The cached pods of its namespace that its selector matches. An absent one matches none, an empty one all.",
-    scale: `The sum of spec.replicas over the distinct controllers of pods. A ReplicaSet's Deployment stands for it, if
-      the caches have both. A controller that they lack is read through its scale subresource. It is null if one has
-      none, as a Job, or does not exist with the uid of the reference. It is 0 unless the budget needs the scale.`,
+    scale: `The sum of spec.replicas over the distinct controllers of pods. It is null if one of them has no scale,
+      and 0 unless the budget needs the scale. See the term "the scale".`,
     hasFailedRequest: "True if a request of this sync has failed with another error than a conflict.",
     now_ms: "The Unix time on the controller's clock."
   },
   writes: { "status.written": "Updates the status subresource from event.before to event.after." },
   work: {
     status: `In the state uncountable, the reason is not SyncFailed. Otherwise the status does not meet the rule
-      reportsPods at a time at which no entry has expired.`,
+      reportsPods at a time at which no entry has expired. So SyncFailed is owed only for a scale that is null. After a
+      failed request it is allowed, and the controller may also just try again.`,
     expiry: "From when the oldest entry of disruptedPods is more than 2 minutes old, unless the status is due."
   },
   terms: {
     "the reason": "The reason of the condition DisruptionAllowed, which is True only for SufficientPods.",
     "needs the scale": "A budget needs the scale if it has maxUnavailable, or a percentage as minAvailable.",
+    "the scale": `The sum of spec.replicas over the distinct controllers of the pods. A pod without a controller adds
+      nothing. A ReplicaSet's Deployment stands for it. If the cache lacks that Deployment, the ReplicaSet's own
+      replicas count. A controller that the caches lack is read through its scale subresource. The scale is null if a
+      controller has none, as a Job, or does not exist with the uid of the reference.`,
     "the pending entries": `The entries of the budget's disruptedPods that name one of pods without a
       deletionTimestamp, and whose time plus 2 minutes is not before now_ms.`,
     "the counts": `observedGeneration is the generation. expectedPods is scale if the budget needs it, the number of

@@ -120,6 +120,8 @@ export const decisionSpec = (decider: Decider, limitsOf: (component: string) => 
     })),
     terms: allUnwrapped(terms)
   }
+  // Kubernetes' ttl-controller is another one, which annotates Nodes.
+  const title = owner === "ttl-after-finished" ? "the TTL-after-finished controller" : component.name
   const header = headerOf(sourceNotes().headers[file]!)
   const words = new Set(JSON.stringify([header, described]).match(/\w+/g))
   const delays = new Set(
@@ -128,7 +130,7 @@ export const decisionSpec = (decider: Decider, limitsOf: (component: string) => 
   return {
     name: exportedName,
     aliases: name === exportedName ? [] : [name],
-    title: component.decides === undefined ? component.name : `${component.name}: ${component.decides}`,
+    title: component.decides === undefined ? title : `${title}: ${component.decides}`,
     component: owner,
     file,
     header,

@@ -6,6 +6,9 @@ import { dataFiles } from "#properties/harness/spec/data-files.ts"
 import { siteFiles } from "#properties/harness/spec/site.ts"
 import { steppedChart } from "#properties/harness/spec/site/stepping.ts"
 import { specification } from "#properties/harness/spec/specification.ts"
+import { inPlainWords } from "#properties/harness/spec/site/plain-words.ts"
+import { componentPage } from "#properties/harness/spec/site/component-page.ts"
+import { Catalogue, Links } from "#properties/harness/spec/site/links.ts"
 
 const spec = specification()
 const files = new Map([[indexPath, ""], ...dataFiles(spec), ...siteFiles(spec)])
@@ -17,13 +20,16 @@ const resolves = (from, url) => {
   const file = path === "" ? from : posix.join(posix.dirname(from), path)
   return files.has(file) && (!anchor || ids.get(file).includes(anchor))
 }
-const row = (component, id) => files.get(`components/${component}.html`).split(` id="${id}">`)[1]?.split("</tr>")[0]
+const kubeletTopics = pages.filter(([path]) => path.startsWith("components/kubelet-")).map(([, text]) => text)
+const textOf = (component) =>
+  [files.get(`components/${component}.html`), ...component === "kubelet" ? kubeletTopics : []].join("")
+const row = (component, id) => textOf(component).split(` id="${id}">`)[1]?.split("</tr>")[0]
 const letters = (text) => text.replace(/[^a-z]/gi, "")
 const lettersOf = (markup = "") => letters(markup.replace(/<[^>]*>|&#\d+;/g, ""))
 
 describe("the site", () => {
   it("has no broken link, and no anchor twice", () => {
-    expect(pages).toHaveLength(spec.components.length + 3)
+    expect(pages).toHaveLength(spec.components.length + 3 + kubeletTopics.length)
     expect(pages.flatMap(([path, text]) => [...new Set(all(text, / (?:href|src)="(?!data:)([^"]*)"/g))]
       .filter((url) => !resolves(path, url)).map((url) => `${path}: ${url}`))).toEqual([])
     const index = JSON.parse(files.get("assets/search-index.js").replace(/^.*? = /, ""))
@@ -49,13 +55,13 @@ describe("the site", () => {
     const expected = [
       ...spec.decisions.flatMap(({ component, rules, work }) =>
         [...rules.flatMap(({ conditions }) => conditions.map(({ requires }) => requires)),
-          ...work.map(({ due }) => due)].map((text) => [component, text])),
+          ...work.map(({ due }) => due)].map((text) => [component, inPlainWords(text)])),
       ...spec.exemptions.flatMap(({ components, reason }) => components.map((component) => [component, reason])),
       ...spec.defects.map(({ breaks, says }) => [breaks[0].split(".")[0], says])
     ]
-    const texts = new Map(pages.map(([path, text]) => [path, lettersOf(text)]))
+    const texts = new Map(spec.components.map(({ name }) => [name, lettersOf(textOf(name))]))
     expect(expected.filter(([component, text]) =>
-      !texts.get(`components/${component}.html`).includes(letters(text.slice(1))))).toEqual([])
+      !texts.get(component).includes(letters(text.slice(1))))).toEqual([])
   })
 
   it("gives a reason for every exemption, and a deadline for every property that has one", () => {
@@ -65,11 +71,22 @@ describe("the site", () => {
       .toEqual([])
   })
 
-  it("teaches before it lists, and has the terms before the rules", () => {
+  it("has what a component does, its statechart and its rules, and then the folded bookkeeping", () => {
     const page = files.get("components/endpoint-slice.html").split("<main")[1]
-    const places = ["How it works", "A worked case", "--without endpoint-slice", "<h4>Terms", "<h4>Rules"]
-      .map((text) => page.indexOf(text))
+    const places = ["How it works", "drawing decisions", "What it may do", "<h4>Terms", `<details class="folded"`,
+      "<h4>View", "A worked case", "--without endpoint-slice", "Properties ("].map((text) => page.indexOf(text))
     expect(places).toEqual(places.filter((place) => place > 0).toSorted((a, b) => a - b))
+    expect(page.slice(places[2], places[4])).not.toMatch(/\b(event|context)\.\w/)
+  })
+
+  it("has a page for each topic of the kubelet", () => {
+    expect(kubeletTopics).toHaveLength(spec.decisions.filter(({ component }) => component === "kubelet").length + 1)
+    expect(files.get("components/kubelet.html")).not.toContain("What it may do")
+  })
+
+  it("tells a worked case as a story", () => {
+    const text = files.get("components/replica-set.html").replace(/<pre>[^]*?<\/pre>|<[^>]*>/g, "")
+    expect(text).toMatch(/Given[^]*When\s*A user creates the ReplicaSet [^]*Then[^]*exactly 1 ReplicaSet in which/)
   })
 
   it.each([
@@ -112,7 +129,7 @@ describe("the site", () => {
   it("keeps text from becoming markup", () => {
     const component = { ...spec.components.find(({ name }) => name === "run"), events: [], limits: [],
       deviations: [{ text: "</script><img> `<b>`", file: "\"<i>" }] }
-    const page = siteFiles({ ...spec, components: [component], limits: [] }).get("components/run.html")
+    const page = componentPage(new Links(new Catalogue(spec), "components/run.html"), component)
     expect(page).toContain("&#60;/script&#62;&#60;img&#62; <code>&#60;b&#62;</code>")
   })
 })

@@ -6,12 +6,13 @@ import { gunzipSync } from "node:zlib"
 import { viewerFile } from "#properties/harness/engine/pages/html.ts"
 import { storedVectors } from "#properties/harness/spec/chart-vectors.ts"
 import type { Specification } from "#properties/harness/spec/shape.ts"
-import { componentPage } from "#properties/harness/spec/site/component-page.ts"
+import { componentPage, topicPage } from "#properties/harness/spec/site/component-page.ts"
 import { invariantsPageHtml } from "#properties/harness/spec/site/invariants-page.ts"
 import { Catalogue, fieldsPage, invariantsPage, Links, pageOf } from "#properties/harness/spec/site/links.ts"
 import { searchIndex } from "#properties/harness/spec/site/search-index.ts"
 import { startPage } from "#properties/harness/spec/site/start-page.ts"
 import { fieldsPageHtml } from "#properties/harness/spec/site/fields-page.ts"
+import { topicsOf } from "#properties/harness/spec/site/frame.ts"
 
 /** The content of each file, by its path from the root of the site. The pages also link the files of data/. */
 export const siteFiles = (specification: Specification): Map<string, string> => {
@@ -24,6 +25,8 @@ export const siteFiles = (specification: Specification): Map<string, string> => 
     page(fieldsPage, fieldsPageHtml),
     ...specification.components.map((component) =>
       page(pageOf(component.name), (links) => componentPage(links, component))),
+    ...specification.components.flatMap((component) =>
+      topicsOf(component).map((topic) => page(topic.page, (links) => topicPage(links, component, topic)))),
     ...["site.js", "site.css", "engine.js", "THIRD-PARTY-LICENSES.txt"].map((name): [string, string] =>
       [`assets/${name}`, viewerFile(name).toString()]),
     ["assets/elk.js", gunzipSync(viewerFile("elk.js.gz")).toString()],

@@ -12,7 +12,9 @@ export const indexPath = "data/index.json"
 export const specFiles = (): ReadonlyMap<string, string> => {
   const collected = specification()
   const files = new Map([...dataFiles(collected), ...siteFiles(collected)])
+  const olderNames = Object.fromEntries(collected.decisions.flatMap(({ aliases, name }) =>
+    aliases.map((alias) => [alias, name])))
   const index = { plimsoll: "specification", format: specFormat, version: collected.version,
-    traceFormat: formatVersion, files: [...files.keys()].toSorted() }
+    traceFormat: formatVersion, files: [...files.keys()].toSorted(), olderNames }
   return new Map([[indexPath, jsonText(index)], ...files])
 }

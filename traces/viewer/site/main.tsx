@@ -21,7 +21,17 @@ const rememberTheme = (): void => {
   }
 }
 
+/** Not every browser opens the folded section that has the target of a link. */
+const revealTarget = (): void => {
+  const target = document.getElementById(location.hash.slice(1))
+  const section = target?.closest("details")
+  if (!section || section.open) return
+  section.open = true
+  target!.scrollIntoView()
+}
+
 rememberTheme()
+addEventListener("hashchange", revealTarget)
 document.addEventListener("DOMContentLoaded", () => {
   render(<><Search /><ThemeButton /></>, document.getElementById("tools")!)
   for (const place of document.querySelectorAll(".drawing")) {
@@ -29,6 +39,7 @@ document.addEventListener("DOMContentLoaded", () => {
     place.replaceChildren()
     render(place.classList.contains("decisions") ? <Drawing chart={chart} /> : <Figure chart={chart} />, place)
   }
+  revealTarget()
   const navigation = document.querySelector("nav")!
   const current = navigation.querySelector<HTMLElement>("[aria-current]")!
   navigation.scrollTop = current.offsetTop - navigation.clientHeight / 3

@@ -1,13 +1,17 @@
 /** The page of a component. */
-import type { ComponentSpec, EventSpec, LimitSpec, PropertySpec } from "#properties/harness/spec/shape.ts"
+import type {
+  ComponentSpec, DecisionSpec, EventSpec, LimitSpec, PropertySpec
+} from "#properties/harness/spec/shape.ts"
 import { chartSection, headerFacts } from "#properties/harness/spec/site/chart-section.ts"
 import { limitsOf } from "#properties/harness/spec/site/conditions.ts"
 import { decisionSection } from "#properties/harness/spec/site/decision-section.ts"
 import { defectTable, exemptionTable } from "#properties/harness/spec/site/exemption-sections.ts"
-import { framed, permalink, type Section } from "#properties/harness/spec/site/frame.ts"
-import { guideSections } from "#properties/harness/spec/site/guide-section.ts"
+import { framed, permalink, type Section, type Topic, topicsOf } from "#properties/harness/spec/site/frame.ts"
+import { guideSections, stepsSections } from "#properties/harness/spec/site/guide-section.ts"
 import { invariantTable } from "#properties/harness/spec/site/invariants-page.ts"
-import { anchors, dataFiles, type Links, pageOf, shortName } from "#properties/harness/spec/site/links.ts"
+import {
+  anchors, dataFiles, hasTopicPages, type Links, pageOf, shortName
+} from "#properties/harness/spec/site/links.ts"
 import {
   bullets, type Content, facts, html, joined, type Markup, prose, related, sentence, table
 } from "#properties/harness/spec/site/markup.ts"
@@ -115,30 +119,70 @@ const propertyTable = (links: Links, properties: ReadonlyArray<PropertySpec>): M
       ${ofKind.map((property) => propertyRow(links, property))}`
   }))
 
-export const componentPage = (links: Links, component: ComponentSpec): string => {
+const decisionsNamed = ({ catalogue }: Links, name: string): DecisionSpec =>
+  catalogue.specification.decisions.find((decisions) => decisions.name === name)!
+
+const chartsSection = (links: Links, { charts, header }: ComponentSpec): Section => ({
+  id: "charts",
+  title: `Event charts (${charts.length})`,
+  parts: charts.map((chart) => ({ id: anchors.chart(chart), title: shortName(chart) })),
+  body: [html`<p>${prose(header.summary)}</p>`, facts(headerFacts(header)),
+    charts.map((chart) => chartSection(links, links.catalogue.charts.get(chart)!))]
+})
+
+const topicsSection = (links: Links, component: ComponentSpec): Section => {
+  const items = topicsOf(component).map(({ decisions, page, title }) => [
+    html`<b>${links.file(page, title)}</b>: `,
+    decisions === undefined ? "The order of the steps inside Plimsoll's own component."
+      : prose(decisionsNamed(links, decisions).header.summary)
+  ])
+  const body = [html`<p>Each topic has its own page, with a statechart and its rules.</p>`, bullets(items)]
+  return { id: "decisions", title: "Topics", body }
+}
+
+/** The statecharts that bind every implementation. Without decision charts, those are the event charts. */
+const ruleSections = (links: Links, component: ComponentSpec): ReadonlyArray<Section> => {
+  const { charts, decisions } = component
+  if (hasTopicPages(component)) return [topicsSection(links, component)]
+  if (decisions.length === 0) return charts.length === 0 ? [] : [chartsSection(links, component)]
+  const parts = decisions.length === 1 ? [] : decisions.map((name) => ({ id: anchors.decisions(name), title: name }))
+  const body = decisions.map((name) => decisionSection(links, decisionsNamed(links, name)))
+  return [{ id: "decisions", title: "Statechart and rules", body, parts }]
+}
+
+const referenceSections = (links: Links, component: ComponentSpec): ReadonlyArray<Section> => {
   const { catalogue } = links
-  const { charts, defects, deviations, events, exemptions, invariants, limits, properties } = component
-  const { header, name } = component
-  const decisions = catalogue.specification.decisions.filter((one) => component.decisions.includes(one.name))
+  const { charts, decisions, defects, deviations, events, exemptions, invariants, limits, properties } = component
   const section = (title: string, { length }: ReadonlyArray<unknown>, body: Content): ReadonlyArray<Section> =>
     length === 0 ? [] : [{ id: title.toLowerCase().replace(" ", "-"), title: `${title} (${length})`, body }]
-  const opening = html`<p class="lead">${prose(component.guide.purpose)}</p>`
-  const overview = [html`<p>${prose(header.summary)}</p>`, facts(headerFacts(header))]
-  const parts = charts.map((chart) => ({ id: anchors.chart(chart), title: shortName(chart) }))
-  const chartSections = charts.map((chart) => chartSection(links, catalogue.charts.get(chart)!))
-  return framed(links, name, opening, [
-    ...guideSections(links, component),
-    ...section("Decisions", decisions, decisions.map((one) => decisionSection(links, one))).map((one) =>
-      ({ ...one, parts: decisions.map((chart) => ({ id: anchors.decisions(chart.name), title: chart.name })) })),
-    ...section("Charts", charts, [overview, chartSections]).map((one) => ({ ...one, parts })),
-    ...section("Events", events, eventTable(links, component)),
-    ...section("Limits", limits, limitTable(links, component)),
+  const hasCharts = charts.length > 0 && decisions.length > 0 && !hasTopicPages(component)
+  return [
     ...section("Properties", properties, propertyTable(links, properties.map((id) => catalogue.properties.get(id)!))),
-    ...section("Exemptions", exemptions, exemptionTable(links, component)),
     ...section("Known defects", defects, defectTable(links, component)),
+    ...section("Exemptions", exemptions, exemptionTable(links, component)),
+    ...section("Limits", limits, limitTable(links, component)),
+    ...hasCharts ? [chartsSection(links, component)] : [],
+    ...section("Events", events, eventTable(links, component)),
     ...section("Invariants", invariants,
       invariantTable(links, catalogue.specification.invariants.filter(({ number }) => invariants.includes(number)))),
     ...section("Deviations", deviations, html`<p>Where Plimsoll differs from Kubernetes.</p>${bullets(
       deviations.map((one) => html`${prose(one.text)} <code class="muted">${one.file}</code>`))}`)
-  ])
+  ]
+}
+
+export const componentPage = (links: Links, component: ComponentSpec): string => {
+  const rules = ruleSections(links, component)
+  // A page without a statechart has only its properties to say.
+  const reference = referenceSections(links, component)
+    .map((section, index) => ({ ...section, isFolded: rules.length > 0 || index > 0 }))
+  const opening = html`<p class="lead">${prose(component.guide.purpose)}</p>`
+  const sections = [...stepsSections(component), ...rules, ...guideSections(links, component), ...reference]
+  return framed(links, component.name, opening, sections)
+}
+
+export const topicPage = (links: Links, component: ComponentSpec, { decisions, title }: Topic): string => {
+  const opening = html`<p>This is one topic of ${links.component(component.name)}.</p>`
+  const section = decisions === undefined ? chartsSection(links, component)
+    : { id: "decisions", title: "Statechart and rules", body: decisionSection(links, decisionsNamed(links, decisions)) }
+  return framed(links, `${component.name}: ${title}`, opening, [section])
 }

@@ -1,4 +1,4 @@
-/** The section of a decision chart: its view and terms, its states, the rules for each write, and the work. */
+/** The section of a decision chart: its drawing, the rules for each write, the work, and then the bookkeeping. */
 import type { DecisionSpec } from "#properties/harness/spec/shape.ts"
 import { headerFacts } from "#properties/harness/spec/site/chart-section.ts"
 import { permalink } from "#properties/harness/spec/site/frame.ts"
@@ -16,6 +16,8 @@ import {
   table
 } from "#properties/harness/spec/site/markup.ts"
 import type { ChartDrawing, DrawnState, DrawnTransition } from "#traces/page-data/chart.ts"
+import { groupBy } from "#properties/framework/group-by.ts"
+import { inPlainWords, titleOf } from "#properties/harness/spec/site/plain-words.ts"
 
 type StateSpec = DecisionSpec["states"][number]
 
@@ -69,7 +71,7 @@ const definitions = (title: string, heading: string, texts: Readonly<Record<stri
     ([name, text]) =>
       html`<tr>
         <th scope="row">${title === "Terms" ? name : html`<code>${name}</code>`}</th>
-        <td>${blocks(text)}</td>
+        <td>${blocks(title === "Terms" ? inPlainWords(text) : text)}</td>
       </tr> `
   )
   return rows.length > 0 && [html`<h4>${title}</h4>`, table("terms", [heading, "Meaning"], rows)]
@@ -111,21 +113,48 @@ export const conditionRows = (links: Links, { conditions }: DecisionSpec["rules"
     </tr> `
   })
 
-const ruleRows = (links: Links, chart: string, rule: DecisionSpec["rules"][number]): Markup => {
-  const id = anchors.rule(chart, rule.name)
-  return html`<tr class="group" id="${id}">
-      <td colspan="2"><b>${permalink(id, rule.name)}</b>, for <code>${rule.write}</code></td>
-    </tr>
-    ${conditionRows(links, rule)}`
+const ruleRow = (chart: string, { conditions, name, write }: DecisionSpec["rules"][number]): Markup => {
+  const id = anchors.rule(chart, name)
+  const items = conditions.map(
+    (condition) =>
+      html`<li>${blocks(inPlainWords(condition.requires))} <code class="name">${condition.name}</code></li>`
+  )
+  return html`<tr id="${id}">
+    <th scope="row">
+      ${permalink(id, titleOf(name))}
+      <p class="related"><code>${write}</code></p>
+    </th>
+    <td>
+      <ul class="conditions">
+        ${items}
+      </ul>
+    </td>
+  </tr> `
 }
 
-const workRow = (links: Links, chart: string, { due, name, properties }: DecisionSpec["work"][number]): Markup => {
+const workRow = (chart: string, { due, name }: DecisionSpec["work"][number]): Markup => {
   const id = anchors.work(chart, name)
-  const checks = properties.map((property) => links.property(property))
   return html`<tr id="${id}">
-    <th scope="row">${permalink(id, html`<code>${name}</code>`)}</th>
-    <td>${blocks(due)} ${related("Checked by", checks)}</td>
+    <th scope="row">${permalink(id, name)}</th>
+    <td>${blocks(inPlainWords(due))}</td>
   </tr> `
+}
+
+/** For each property, the conditions and the work that it checks. --waive takes these names. */
+const checkRows = (links: Links, { rules, work }: DecisionSpec): ReadonlyArray<Markup> => {
+  const checks = [...rules.flatMap(({ conditions }) => conditions), ...work].flatMap(({ name, properties }) =>
+    properties.map((property) => ({ name, property }))
+  )
+  return Array.from(
+    groupBy(checks, ({ property }) => property),
+    ([property, own]) => {
+      const names = [...new Set(own.map(({ name }) => name))].map((name) => html`<code>${name}</code>`)
+      return html`<tr>
+        <th scope="row">${links.property(property)}</th>
+        <td>${joined(names)}</td>
+      </tr> `
+    }
+  )
 }
 
 const deadlineOf = (links: Links, { deadline_ms, retries_ms }: DecisionSpec): Markup => {
@@ -142,23 +171,29 @@ export const decisionSection = (links: Links, decisions: DecisionSpec): Markup =
     links.file(dataFiles.decisionVectors(name), "Test vectors")
   ]
   const stateRows = states.map((state) => stateRow(name, state))
-  const allRules = rules.map((rule) => ruleRows(links, name, rule))
-  const workRows = work.map((one) => workRow(links, name, one))
+  const ruleRows = rules.map((rule) => ruleRow(name, rule))
+  const workRows = work.map((one) => workRow(name, one))
   return html`<section class="chart-section">
     <h3 id="${anchors.decisions(name)}">${permalink(anchors.decisions(name), title.replace(/^the/, "The"))}</h3>
     <p>${prose(header.summary)}</p>
-    ${facts([
-      ["Watches", `${reads.join(", ")}. It decides for one of the ${subject} at a time.`],
-      ["Deadline", deadlineOf(links, decisions)],
-      ...headerFacts(header),
-      ["Limits", values.length > 0 && joined(values)],
-      ["Files", joined(files, " · ")]
-    ])}
-    ${decisionDrawing(decisions)} ${definitions("View", "Field of context", view)}
-    ${definitions("Writes", "Type of event", writes)} ${definitions("Terms", "Term", terms)}
-    <h4>States</h4>
-    ${table("decisions", ["State", "When", "Allows"], stateRows)}
-    ${rules.length > 0 && [html`<h4>Rules</h4>`, table("rules", ["Condition", "Requires"], allRules)]}
-    ${work.length > 0 && [html`<h4>Work</h4>`, table("rules", ["Work", "Is due if"], workRows)]}
+    ${decisionDrawing(decisions)}
+    ${rules.length > 0 && [html`<h4>What it may do</h4>`, table("terms", ["Rule", "Only if"], ruleRows)]}
+    ${work.length > 0 && [html`<h4>What it must do</h4>`, table("terms", ["Work", "Is due if"], workRows)]}
+    ${definitions("Terms", "Term", terms)}
+    <details class="folded">
+      <summary><h4>How the checker applies these rules</h4></summary>
+      ${facts([
+        ["Watches", `${reads.join(", ")}. It decides for one of the ${subject} at a time.`],
+        ["Deadline", deadlineOf(links, decisions)],
+        ...headerFacts(header),
+        ["Limits", values.length > 0 && joined(values)],
+        ["Files", joined(files, " · ")]
+      ])}
+      <h4>States</h4>
+      ${table("decisions", ["State", "When", "Allows"], stateRows)} ${definitions("View", "Field of context", view)}
+      ${definitions("Writes", "Type of event", writes)}
+      <h4>Checks</h4>
+      ${table("properties", ["Property", "Conditions and work"], checkRows(links, decisions))}
+    </details>
   </section> `
 }

@@ -1,30 +1,59 @@
 /** What every page of the site has: the head, the top bar and the navigation. */
 import type { ComponentSpec, Specification } from "#properties/harness/spec/shape.ts"
-import { fieldsPage, invariantsPage, type Links, pageOf } from "#properties/harness/spec/site/links.ts"
+import {
+  chartsPageOf, decisionsPageOf, fieldsPage, hasTopicPages, invariantsPage, type Links, pageOf
+} from "#properties/harness/spec/site/links.ts"
 import { bullets, type Content, html, type Markup } from "#properties/harness/spec/site/markup.ts"
 
 export interface Section {
   readonly id: string
   readonly title: string
   readonly body: Content
+  /** True for the checker's bookkeeping, which a reader opens on demand. */
+  readonly isFolded?: boolean
   readonly parts?: ReadonlyArray<{ readonly id: string; readonly title: string }>
 }
 
 export const groupsOf = ({ components }: Specification): ReadonlyArray<[string, ReadonlyArray<ComponentSpec>]> =>
   [...new Set(components.map(({ group }) => group))].map((name) => [name, components.filter((c) => c.group === name)])
 
+export interface Topic {
+  readonly page: string
+  readonly title: string
+  /** Absent for the page of the event charts. */
+  readonly decisions?: string
+}
+
+/** The further pages of a large component. */
+export const topicsOf = (component: ComponentSpec): ReadonlyArray<Topic> => {
+  if (!hasTopicPages(component)) return []
+  const ofDecisions = component.decisions.map((decisions) =>
+    ({ page: decisionsPageOf(component, decisions), title: decisions.replace(`${component.name}-`, ""), decisions }))
+  return [...ofDecisions, { page: chartsPageOf(component), title: "event charts" }]
+}
+
 /** A name that links to its own anchor, so that a reader can copy its address. */
 export const permalink = (id: string, text: Content): Markup => html`<a class="permalink" href="#${id}">${text}</a>`
+
+const sectionHtml = ({ body, id, isFolded, title }: Section): Markup => isFolded === true
+  ? html`<section><details class="folded"><summary><h2 id="${id}">${title}</h2></summary>${body}</details></section>\n`
+  : html`<section><h2 id="${id}">${permalink(id, title)}</h2>${body}</section>\n`
 
 const navigation = (links: Links, sections: ReadonlyArray<Section>): Markup => {
   const contents = bullets(sections.map(({ id, parts = [], title }) =>
     [links.to(links.page, id, title), bullets(parts.map((part) => links.to(links.page, part.id, part.title)))]))
   const entry = (page: string, title: string): Content => page === links.page
     ? html`<a href="#" aria-current="page">${title}</a>${contents}` : links.file(page, title)
+  const componentEntry = (component: ComponentSpec): Content => {
+    const topics = topicsOf(component)
+    const isOpen = topics.some(({ page }) => page === links.page)
+    const topicEntries = isOpen && bullets(topics.map(({ page, title }) => entry(page, title)))
+    return [entry(pageOf(component.name), component.name), topicEntries]
+  }
   const general = [entry("index.html", "Start"), entry(invariantsPage, "Invariants"), entry(fieldsPage, "Fields")]
   return html`<nav aria-label="Pages">${bullets(general)}
     ${groupsOf(links.catalogue.specification).map(([group, components]) =>
-      html`<p>${group}</p>${bullets(components.map(({ name }) => entry(pageOf(name), name)))}`)}</nav>`
+      html`<p>${group}</p>${bullets(components.map(componentEntry))}`)}</nav>`
 }
 
 export const framed = (links: Links, title: string, opening: Content, sections: ReadonlyArray<Section>): string =>
@@ -43,7 +72,6 @@ export const framed = (links: Links, title: string, opening: Content, sections: 
     ${navigation(links, sections)}
     <main id="content"><h1>${title}</h1>
     ${opening}
-    ${sections.map(({ body, id, title }) => html`<section><h2 id="${id}">${permalink(id, title)}</h2>
-      ${body}</section>\n`)}</main>
+    ${sections.map(sectionHtml)}</main>
     </body>
     </html>\n`.markup

@@ -1,4 +1,4 @@
-/** The first sections of a component's page: how it works, a worked case, and the command that checks it. */
+/** The sections of a component's page that teach: how it works, a worked case, and the command that checks it. */
 import { checkedWith } from "#properties/harness/spec/components.ts"
 import type { ComponentSpec, TopicSpec } from "#properties/harness/spec/shape.ts"
 import type { Section } from "#properties/harness/spec/site/frame.ts"
@@ -12,21 +12,31 @@ const topicOf = ({ example, text, title }: TopicSpec): Content => [
   example !== undefined && html`<pre>${example}</pre>`
 ]
 
+export const stepsSections = ({ guide }: ComponentSpec): ReadonlyArray<Section> => {
+  const steps = guide.steps.map((step) => html`<li>${prose(step)}</li>`)
+  return steps.length === 0
+    ? []
+    : [
+        {
+          id: "steps",
+          title: "How it works",
+          body: html`<ol>
+            ${steps}
+          </ol>`
+        }
+      ]
+}
+
+/** These follow the rules. */
 export const guideSections = (links: Links, { command, guide, name }: ComponentSpec): ReadonlyArray<Section> => {
   const cases = links.catalogue.specification.suites[checkedWith(name)]
-  const steps = guide.steps.map((step) => html`<li>${prose(step)}</li>`)
   const shared = links.to("index.html", anchors.shared, "What all components share")
-  const how = [
-    html`<ol>
-      ${steps}
-    </ol>`,
-    (guide.topics ?? []).map(topicOf)
-  ]
+  const { topics = [] } = guide
   const check = html`<pre>${command}</pre>
-    <p>${shared} explains how a program is run, and how to read the rules below.</p>`
+    <p>${shared} explains how a program is run, and how its writes are checked against the rules.</p>`
   return [
-    ...(steps.length === 0 ? [] : [{ id: "steps", title: "How it works", body: how }]),
     ...(cases === undefined ? [] : [{ id: "case", title: "A worked case", body: workedCase(links, name, cases) }]),
+    ...(topics.length === 0 ? [] : [{ id: "details", title: "In detail", body: topics.map(topicOf) }]),
     { id: "check", title: "Check an implementation", body: check }
   ]
 }

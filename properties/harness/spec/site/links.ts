@@ -5,6 +5,15 @@ import type {
 import { type Content, html, type Markup } from "#properties/harness/spec/site/markup.ts"
 
 export const pageOf = (component: string): string => `components/${component}.html`
+
+/** A component with more decision charts than this has a page for each, and one for its event charts. */
+const decisionsPerPage_max = 3
+export const hasTopicPages = ({ decisions }: ComponentSpec): boolean => decisions.length > decisionsPerPage_max
+export const chartsPageOf = (component: ComponentSpec): string =>
+  pageOf(hasTopicPages(component) ? `${component.name}-charts` : component.name)
+export const decisionsPageOf = (component: ComponentSpec, decisions: string): string =>
+  pageOf(hasTopicPages(component) ? decisions : component.name)
+
 export const fieldsPage = "fields.html"
 export const invariantsPage = "invariants.html"
 
@@ -58,6 +67,14 @@ export class Catalogue {
     this.events = by(specification.events, ({ type }) => type)
     this.limits = by(specification.limits, ({ id }) => id)
     this.properties = by(specification.properties, ({ id }) => id)
+  }
+
+  component(name: string): ComponentSpec {
+    return this.specification.components.find((component) => component.name === name)!
+  }
+
+  pageOfChart(chart: string): string {
+    return chartsPageOf(this.component(this.charts.get(chart)!.component))
   }
 
   /** The events that a property's subscription selects. "pods.updated" selects `object.updated`, for pods only. */
@@ -117,7 +134,7 @@ export class Links {
 
   /** A link to an anchor in the section of a chart. */
   inChart(chart: string, anchor: string, text: Content): Markup {
-    return this.to(pageOf(this.catalogue.charts.get(chart)!.component), anchor, text)
+    return this.to(this.catalogue.pageOfChart(chart), anchor, text)
   }
 
   chart(name: string): Markup {

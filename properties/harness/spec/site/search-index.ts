@@ -1,25 +1,30 @@
 /** The entries that the site's search finds. */
-import type { Specification } from "#properties/harness/spec/shape.ts"
-import { anchors, type Catalogue, invariantsPage, pageOf } from "#properties/harness/spec/site/links.ts"
+import type { DecisionSpec, Specification } from "#properties/harness/spec/shape.ts"
+import {
+  anchors, type Catalogue, decisionsPageOf, invariantsPage, pageOf
+} from "#properties/harness/spec/site/links.ts"
 import type { SearchEntry } from "#traces/page-data/site.ts"
 
 const entry = (kind: SearchEntry["kind"], name: string, owner: string, text: string, url: string): SearchEntry =>
   ({ kind, name, owner, text: text.replaceAll("`", "").trim(), url })
 const at = (component: string, anchor: string): string => `${pageOf(component)}#${anchor}`
 
-const ruleEntries = ({ components, decisions, defects, exemptions }: Specification): ReadonlyArray<SearchEntry> => [
-  ...decisions.flatMap(({ component, header, name, rules, terms, work }) => [
-    entry("chart", name, component, header.summary, at(component, anchors.decisions(name))),
+const decisionEntries = (decisions: DecisionSpec, catalogue: Catalogue): ReadonlyArray<SearchEntry> => {
+  const { component, header, name, rules, terms, work } = decisions
+  const url = (anchor: string): string => `${decisionsPageOf(catalogue.component(component), name)}#${anchor}`
+  return [
+    entry("chart", name, component, header.summary, url(anchors.decisions(name))),
     ...rules.flatMap((rule) =>
       rule.conditions.map(({ name: condition, requires }) =>
-        entry("guard", `${rule.name}.${condition}`, name, requires, at(component, anchors.rule(name, rule.name)))
+        entry("guard", `${rule.name}.${condition}`, name, requires, url(anchors.rule(name, rule.name)))
       )
     ),
-    ...work.map((one) => entry("work", one.name, name, one.due, at(component, anchors.work(name, one.name)))),
-    ...Object.entries(terms).map(([term, text]) =>
-      entry("term", term, name, text, at(component, anchors.decisions(name)))
-    )
-  ]),
+    ...work.map((one) => entry("work", one.name, name, one.due, url(anchors.work(name, one.name)))),
+    ...Object.entries(terms).map(([term, text]) => entry("term", term, name, text, url(anchors.decisions(name))))
+  ]
+}
+
+const exemptionEntries = ({ components, defects, exemptions }: Specification): ReadonlyArray<SearchEntry> => [
   ...components.flatMap((component) => [
     ...exemptions
       .filter(({ components: [first] }) => first === component.name)
@@ -33,24 +38,26 @@ const ruleEntries = ({ components, decisions, defects, exemptions }: Specificati
 ]
 
 export const searchIndex = (catalogue: Catalogue): ReadonlyArray<SearchEntry> => {
-  const { charts, components, events, invariants, limits, properties } = catalogue.specification
+  const { charts, components, decisions, events, invariants, limits, properties } = catalogue.specification
+  const inChart = (chart: string, anchor: string): string => `${catalogue.pageOfChart(chart)}#${anchor}`
   return [
     ...components.flatMap(({ covers, deviations, group, header, name }) => [
       entry("component", name, group, `${covers}. ${header.summary}`, pageOf(name)),
       ...deviations.map(({ file, text }) => entry("deviation", file, name, text, at(name, "deviations")))
     ]),
-    ...ruleEntries(catalogue.specification),
+    ...decisions.flatMap((chart) => decisionEntries(chart, catalogue)),
+    ...exemptionEntries(catalogue.specification),
     ...charts.flatMap(({ actions, component, guards, header, name, states, terms }) => [
       entry("chart", name, component, header?.summary ?? `States: ${states.map(({ key }) => key).join(", ")}`,
-        at(component, anchors.chart(name))),
+        inChart(name, anchors.chart(name))),
       ...states.map(({ description, path }) =>
-        entry("state", path, name, description, at(component, anchors.state(name, path)))),
+        entry("state", path, name, description, inChart(name, anchors.state(name, path)))),
       ...guards.map((guard) =>
-        entry("guard", guard.name, name, guard.requires, at(component, anchors.guard(name, guard.name)))),
+        entry("guard", guard.name, name, guard.requires, inChart(name, anchors.guard(name, guard.name)))),
       ...actions.map((one) =>
-        entry("action", one.name, name, one.description, at(component, anchors.action(name, one.name)))),
+        entry("action", one.name, name, one.description, inChart(name, anchors.action(name, one.name)))),
       ...Object.entries(terms).map(([term, text]) =>
-        entry("term", term, name, text, at(component, anchors.term(name, term))))
+        entry("term", term, name, text, inChart(name, anchors.term(name, term))))
     ]),
     ...events.map(({ component, description, fields, type }) => entry("event", type, component,
       description || fields.map(({ name }) => name).join(", "), at(component, anchors.event(type)))),

@@ -1,36 +1,78 @@
-/** One case of a component's suite: what the user does, and what must come of it. */
+/** One case of a component's suite as a story: given, when, then. */
 import { stringify } from "yaml"
 import { plural } from "#properties/harness/engine/report/terminal.ts"
 import { checkedWith } from "#properties/harness/spec/components.ts"
 import type { CaseSpec, JsonObject } from "#properties/harness/spec/shape.ts"
 import { dataFiles, type Links } from "#properties/harness/spec/site/links.ts"
-import { bullets, type Content, html, type Markup, sentence } from "#properties/harness/spec/site/markup.ts"
-import { timedClaimText } from "#properties/outcome/claims.ts"
-import { countText } from "#properties/outcome/counts.ts"
+import {
+  bullets,
+  type Content,
+  facts,
+  html,
+  type Markup,
+  prose,
+  sentence
+} from "#properties/harness/spec/site/markup.ts"
+import { clausesOf, kindText } from "#properties/harness/spec/site/plain-words.ts"
 
 const yamlOf = (value: unknown): string => stringify(value, { aliasDuplicateObjects: false, lineWidth: 0 })
 
-const stepOf = ({ request }: CaseSpec["given"][number]): Markup => {
-  const { name, namespace: _, resource, subresource, verb, ...content } = request
-  const metadata = (content["object"] as JsonObject | undefined)?.["metadata"] as JsonObject | undefined
-  const path = [resource, name ?? metadata?.["name"], subresource].filter((part) => part !== undefined).join("/")
-  const title = html`${verb as string} <code>${path}</code>`
-  if (Object.keys(content).length === 0) return title
-  return html`<details>
+type Count = CaseSpec["ends"][number]
+
+const verbs: Readonly<Record<string, string>> = { patch: "patches", get: "reads", deleteCollection: "deletes" }
+
+const withDetails = (title: Content, details: unknown): Markup =>
+  html`<details>
     <summary>${title}</summary>
-    <pre>${yamlOf(content["object"] ?? content)}</pre>
+    <pre>${yamlOf(details)}</pre>
   </details>`
+
+/** The fields of a patch, or the size of a new workload. */
+const gistOf = ({ object, patch }: JsonObject): string => {
+  const replicas = ((object as JsonObject | undefined)?.["spec"] as JsonObject | undefined)?.["replicas"]
+  if (typeof replicas === "number") return ` with ${plural(replicas, "replica")}`
+  const clauses = patch === undefined || Array.isArray(patch) ? [] : clausesOf(patch)
+  return clauses.length === 0 || clauses.length > 3 ? "" : `, so that ${clauses.join(", and ")}`
 }
 
-const endOf = ({ having, ...count }: CaseSpec["ends"][number]): Content => [
-  countText(count),
-  having !== undefined &&
-    html` with these fields:
-      <pre>${yamlOf(having)}</pre>`
-]
+const stepOf = ({ request }: CaseSpec["given"][number]): Content => {
+  const { name, namespace: _, resource, subresource, verb, ...content } = request as Record<string, string> & JsonObject
+  const metadata = (content["object"] as JsonObject | undefined)?.["metadata"] as JsonObject | undefined
+  const ownName = name ?? metadata?.["name"]
+  const object = ownName === undefined ? kindText(resource!, 2) : `the ${kindText(resource!)} \`${ownName}\``
+  const target = subresource === undefined ? object : `the ${subresource} of ${object}`
+  const title = prose(`A user ${verbs[verb!] ?? `${verb}s`} ${target}${gistOf(content)}.`)
+  return Object.keys(content).length === 0 ? title : withDetails(title, content["object"] ?? content)
+}
 
-const part = (title: string, items: ReadonlyArray<Content>): Content =>
-  items.length > 0 && [html`<p>${title}</p>`, bullets(items)]
+const bounds = { atLeast: "at least", atMost: "at most" }
+const creations = { beforeChange: "from before the change", sinceChange: "created since the change" }
+
+/** "there is exactly 1 ReplicaSet in which `status.replicas` is 3". */
+const countOf = ({ bound, count, created, having, includesDeleted, items, resource }: Count): string => {
+  const amount =
+    count === 0 && bound === undefined ? "no" : `${bound === undefined ? "exactly" : bounds[bound]} ${count}`
+  const where = (pattern: unknown): string | false => {
+    const isEmpty = pattern === undefined || Object.keys(pattern as object).length === 0
+    return !isEmpty && `in which ${clausesOf(pattern).join(", and ")}`
+  }
+  const words = [
+    `there ${count === 1 ? "is" : "are"} ${amount}`,
+    items && `${count === 1 ? "item" : "items"} of \`${items.field}\` ${where(items.having) || ""}, among the`,
+    includesDeleted === true && "present or deleted",
+    kindText(resource, items === undefined ? count : 2),
+    created && creations[created],
+    where(having)
+  ]
+  return words.filter(Boolean).join(" ")
+}
+
+const periods = { throughout: "At every moment", sometime: "At some moment", never: "At no moment" }
+
+const timedClaimOf = ({ counts, from_ms, holds, until_ms }: CaseSpec["timeline"][number]): Content => {
+  const period = until_ms === undefined ? `${from_ms / 1_000} s or more` : `${from_ms / 1_000} to ${until_ms / 1_000} s`
+  return prose(`${periods[holds]} ${period} after the change, ${counts.map(countOf).join("; and ")}.`)
+}
 
 /** These controllers share a suite, whose first cases are about Services. */
 const namedCases: Readonly<Record<string, string>> = {
@@ -46,23 +88,30 @@ const chosenCase = (component: string, cases: ReadonlyArray<CaseSpec>): CaseSpec
   return named ?? withEnds.find(({ writes }) => writes.length > 0) ?? withEnds[0] ?? cases[0]!
 }
 
-const faultOf = (fault: CaseSpec["faults"][number]): Markup => html`<pre>${yamlOf(fault)}</pre>`
+const faultOf = (fault: CaseSpec["faults"][number]): Markup =>
+  withDetails(prose(`Plimsoll injects the fault \`${String(fault["type"])}\`.`), fault)
+
+const operationOf = (operation: CaseSpec["operations"][number]): Markup =>
+  withDetails(prose(`The operation \`${String(operation["type"])}\` takes place.`), operation)
 
 export const workedCase = (links: Links, component: string, cases: ReadonlyArray<CaseSpec>): Content => {
-  const { ends, faults, given, id, name, timeline, when, writes } = chosenCase(component, cases)
-  const [first = [], second = []] = [given, when].filter((steps) => steps.length > 0)
+  const { ends, faults, given, id, name, operations, timeline, when, writes } = chosenCase(component, cases)
+  const changes = [...when.map(stepOf), ...operations.map(operationOf), ...faults.map(faultOf)]
+  const hasStart = changes.length > 0 && given.length > 0
   const all = links.file(dataFiles.suite(checkedWith(component)), plural(cases.length, "case"))
+  const results = [
+    ...writes.map(({ does }) => `The component ${does}.`),
+    ...timeline.map(timedClaimOf),
+    ...ends.map((end) => prose(`In the end ${countOf(end)}.`))
+  ]
+  const story = facts([
+    ["Given", bullets(hasStart ? [...given.map(stepOf), "The component has reacted."] : ["The namespace is empty."])],
+    ["When", bullets(hasStart ? changes : [...given.map(stepOf), ...changes])],
+    ["Then", bullets(results)]
+  ])
   return [
     html`<p><b>${sentence(name)}</b></p>`,
-    part("A user sends these requests:", first.map(stepOf)),
-    part("Once the component has reacted, the user sends these:", second.map(stepOf)),
-    part("Plimsoll injects these faults:", faults.map(faultOf)),
-    part(
-      "The component then:",
-      writes.map(({ does }) => does)
-    ),
-    part("With times that count from the change, the case has:", timeline.map(timedClaimText)),
-    part("In the end, the case has:", ends.map(endOf)),
+    html`<div class="story">${story}</div>`,
     html`<p>The suite has ${all}. With <code>--case ${id}</code>, the command below plays only this one.</p>`
   ]
 }
