@@ -31,7 +31,7 @@ export const assumedPodLeaked: KnownDefect = {
   says: "the scheduler keeps the capacity of a pod that was bound and replaced by a namesake between two lists",
   requires: "Between two lists it was bound, and replaced by a namesake",
   source: "pkg/scheduler/eventhandlers.go updatePodInSchedulingQueue",
-  upstream: "fix proposed in kubernetes/kubernetes#141255",
+  upstream: "fixed in 1.36.7 by kubernetes/kubernetes#144205",
   scenario: "examples/known-defects/assumed-pod-leaked.scenario.yaml",
   isSimulated: false,
   components: ["scheduler"],

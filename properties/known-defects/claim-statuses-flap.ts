@@ -25,6 +25,7 @@ export const claimStatusesFlap: KnownDefect = {
   says: "the status of a pod with several claim templates alternates between their claims for ever",
   requires: "A write of some of the pod's `resourceClaimStatuses` has removed the others",
   source: "kubernetes/kubernetes#138407",
+  upstream: "fixed in 1.36.6 by kubernetes/kubernetes#142021",
   scenario: "examples/known-defects/claim-statuses-flap.scenario.yaml",
   isSimulated: false,
   components: ["resourceclaim-controller"],

@@ -28,6 +28,7 @@ export const excludedNamespaceSelected: KnownDefect = {
   says: "a namespaceSelector with only NotIn or DoesNotExist also selects the namespaces that it excludes",
   requires: "Such a term of the scheduled pod matches the labels of a pod in an excluded namespace",
   source: "pkg/scheduler/framework/plugins/interpodaffinity mergeAffinityTermNamespacesIfNotEmpty",
+  upstream: "fixed in 1.36.6 by kubernetes/kubernetes#141563",
   scenario: "examples/known-defects/excluded-namespace-selected.scenario.yaml",
   isSimulated: false,
   components: ["scheduler"],

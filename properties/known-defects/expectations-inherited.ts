@@ -42,7 +42,7 @@ export const expectationsInherited: KnownDefect = {
   says: "a re-created Job gets no pods, because its controller waits for those of the Job that had its name",
   requires: "It replaced a namesake whose latest pods the controller may not have observed",
   source: "pkg/controller/job/job_controller.go deleteJob",
-  upstream: "kubernetes/kubernetes#131917, fix proposed in kubernetes/kubernetes#142247",
+  upstream: "kubernetes/kubernetes#131917, fixed in 1.36.6 by kubernetes/kubernetes#142391",
   scenario: "examples/known-defects/expectations-inherited.scenario.yaml",
   isSimulated: false,
   components: ["job-controller"],

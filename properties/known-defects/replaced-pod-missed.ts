@@ -43,7 +43,7 @@ export const replacedPodMissed: KnownDefect = {
   says: "the scheduler ignores a pod, or panics, if a namesake had another schedulerName in its previous list",
   requires: "Between two lists the pod replaced a namesake with another `schedulerName`",
   source: "pkg/scheduler/eventhandlers.go updatePod",
-  upstream: "fix proposed in kubernetes/kubernetes#141255",
+  upstream: "fixed in 1.36.7 by kubernetes/kubernetes#144205",
   scenario: "examples/known-defects/replaced-pod-missed.scenario.yaml",
   isSimulated: false,
   components: ["scheduler"],
