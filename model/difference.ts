@@ -1,5 +1,6 @@
 /** How an object differs from what a rule requires. Failure messages and reports are made of these. */
 import { equal } from "#model/objects/equality.ts"
+import { isOverlooked } from "#model/internal/overlooked-fields.ts"
 
 export interface NamedObject {
   readonly kind: string
@@ -43,12 +44,14 @@ const isRecord = (value: unknown): value is Fields =>
 
 /** The innermost field in which the two values differ first. Lists are compared as a whole. */
 export const differenceAt = (field: string, found: unknown, expected: unknown): Difference | undefined => {
-  if (found === expected || equal(found, expected)) return undefined
+  if (found === expected || equal(found, expected) || isOverlooked(field)) return undefined
   if (isRecord(found) && isRecord(expected)) {
     for (const key of Object.keys({ ...expected, ...found })) {
       const inner = differenceAt(`${field}.${key}`, found[key], expected[key])
       if (inner !== undefined) return inner
     }
+    const isOnlyOverlooked = Object.keys({ ...expected, ...found }).some((key) => !equal(found[key], expected[key]))
+    if (isOnlyOverlooked) return undefined
   }
   return { field, found: valueText(found), expected: valueText(expected) }
 }
@@ -57,7 +60,8 @@ export const differenceAt = (field: string, found: unknown, expected: unknown): 
 export const differenceOfCounts = (status: object, counts: object): Difference | undefined => {
   for (const [name, count] of Object.entries(counts)) {
     const found = (status as Fields)[name] ?? 0
-    if (found !== count) return differenceAt(`status.${name}`, found, count)
+    const difference = found === count ? undefined : differenceAt(`status.${name}`, found, count)
+    if (difference !== undefined) return difference
   }
   return undefined
 }
@@ -69,7 +73,7 @@ export const differenceOfRange = (
   least: number,
   most: number
 ): Difference | undefined => {
-  if (least <= found && found <= most) return undefined
+  if ((least <= found && found <= most) || isOverlooked(field)) return undefined
   return { field, found: `${found}`, expected: least === most ? `${least}` : `${least} to ${most}` }
 }
 

@@ -6,6 +6,7 @@ import type { SimulatedHost } from "#impl/http/simulated-host.ts"
 import type { Request } from "#impl/ports/api.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { ProgramRules } from "#model/objects/programs/settings.ts"
+import type { Status } from "#model/objects/status.ts"
 
 /** A list or a watch of a resource that the cluster does not have. */
 export interface UnservedList {
@@ -15,7 +16,18 @@ export interface UnservedList {
   readonly isOfInformer: boolean
 }
 
+/** The start of the response to a request. */
+export interface Answer {
+  readonly method: string
+  /** With its query. */
+  readonly url: string
+  readonly code: number
+  /** Present if the response is a Status. */
+  readonly status?: Status | undefined
+}
+
 export interface Backend {
+  readonly onResponse?: ((answer: Answer) => void) | undefined
   /** True if the resources that the next release's components need are served, without objects. */
   readonly servesNextRelease?: boolean | undefined
   readonly onUnserved?: ((list: UnservedList) => void) | undefined

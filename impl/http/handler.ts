@@ -48,6 +48,7 @@ class Exchange {
   readonly #request: Http2ServerRequest
   readonly #response: Http2ServerResponse
   #mediaType: Accepted["mediaType"] = "application/json"
+  #status: Status | undefined
 
   constructor(backend: Backend, request: Http2ServerRequest, response: Http2ServerResponse) {
     this.#backend = backend
@@ -110,6 +111,12 @@ class Exchange {
     const { items, resourceVersion } = result
     const page = paging?.page(items, resourceVersion) ?? { items: inKeyOrder(items), metadata: { resourceVersion } }
     this.#send(200, listIn(form, { ...page, items: await converted(resource, page.items, this.#backend) }))
+  }
+
+  /** Call it once, when the response has begun. */
+  report(): void {
+    const { method, url } = this.#request
+    this.#backend.onResponse?.({ method, url, code: this.#response.statusCode, status: this.#status })
   }
 
   fail(error: unknown): void {
@@ -212,6 +219,7 @@ class Exchange {
   }
 
   #sendStatus(status: Status): void {
+    this.#status = status
     const retryAfter_s = status.details?.retryAfterSeconds
     if (retryAfter_s !== undefined) this.#response.setHeader("retry-after", retryAfter_s)
     this.#send(status.code, status)
@@ -233,5 +241,5 @@ export const handlerOf = (backend: Backend, access: Access) =>
     // A client may go away at any time.
     response.on("error", () => {})
     const exchange = new Exchange(backend, request, response)
-    exchange.answer(access).catch((error: unknown) => exchange.fail(error))
+    exchange.answer(access).catch((error: unknown) => exchange.fail(error)).then(() => exchange.report())
   }

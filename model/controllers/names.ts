@@ -36,6 +36,7 @@ export const controllerNames = Object.keys(controllerFiles) as ReadonlyArray<Con
 
 /** The name that the specification and the ids of its properties give a component: "pod-gc". */
 export const specifiedName = (component: string): string => {
+  if (component.includes(",")) return component.split(",").map(specifiedName).join(",")
   if (component === "replicationcontroller-controller") return "replication-controller"
   const file = Object.hasOwn(controllerFiles, component) ? controllerFiles[component as ControllerName] : ""
   return /^controllers\/([\w-]+)\.ts$/.exec(file)?.[1] ?? component.replace(/-controller$/, "")

@@ -1,4 +1,5 @@
 /** The components that a run can leave to an external process. */
+import { Schema } from "effect"
 import { type ControllerName, controllerNames } from "#model/controllers/names.ts"
 
 /** By the names under which the simulated controller manager starts them. */
@@ -12,19 +13,25 @@ export const isNodeAgent = (name: string | undefined): name is NodeAgent => node
 export const replaceable = [
   "scheduler", "controller-manager", "cloud-controller-manager", "etcd", ...nodeAgents, ...replaceableControllers
 ] as const
-export type Replaceable = typeof replaceable[number]
+/** Several controllers that one process runs, with commas between their names. */
+export type ControllerList = `${ControllerName},${string}`
+export type Replaceable = typeof replaceable[number] | ControllerList
 
 /** kube-controller-manager assigns no podCIDRs unless it is configured to, so that controller stays simulated. */
 export const partsOf = (component: Replaceable): ReadonlyArray<string> => component !== "controller-manager"
-  ? [component] : replaceableControllers.filter((name) => name !== "node-ipam-controller")
+  ? component.split(",") : replaceableControllers.filter((name) => name !== "node-ipam-controller")
 
 /** Two external processes take the places of these components. */
 export const bothReplaced = "scheduler,controller-manager"
 /** Every component is real, etcd and the API servers too. */
 export const allReplaced = "kubernetes"
-/** What a run can leave out. */
+/** What a run can leave out, beside a list of controllers. */
 export const replacedValues = [...replaceable, bothReplaced, allReplaced] as const
-export type Replaced = typeof replacedValues[number]
+export type Replaced = typeof replacedValues[number] | ControllerList
+
+const anyController = `(${controllerNames.join("|")})`
+const ControllerList = Schema.String.check(Schema.isPattern(new RegExp(`^${anyController}(,${anyController})+$`)))
+export const Replaced = Schema.Union([Schema.Literals(replacedValues), ControllerList]) as Schema.Codec<Replaced>
 
 /** Of `allReplaced`, these are the clients of the API servers. A cluster need not have them all. */
 export const componentsIn = (replaced: Replaced | undefined): ReadonlyArray<Replaceable> => {

@@ -3,7 +3,7 @@ import { Schema } from "effect"
 import { Fault } from "#model/events/faults.ts"
 import { groupOptions } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
-import { replacedValues } from "#model/events/replaceable.ts"
+import { Replaced } from "#model/events/replaceable.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
 import { NodeLimits } from "#model/events/node-limits.ts"
 
@@ -59,7 +59,7 @@ export const RunEvent = [
     /** Present if the controller managers start only these controllers. */
     controllers: Schema.optionalKey(Schema.Array(Schema.String)),
     /** The component that is not started, because an external process takes its place. */
-    replaced: Schema.optionalKey(Schema.Literals(replacedValues)),
+    replaced: Schema.optionalKey(Replaced),
     /** The Kubernetes release of that process, such as "1.34", if it is known. */
     release: Schema.optionalKey(Schema.String),
     /** Present if the cluster has only what this component needs. */

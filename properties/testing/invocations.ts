@@ -41,7 +41,9 @@ const campaign = `${check} --runs 1 --no-examples`
 const openb = "check --seed 1 --shrink-seconds 0 --nodes nodes.csv --pods pods.csv"
 const manifests = `${check} --runs 1 -f app.yaml --cluster cluster.yaml`
 const controller = "check --seed 1 --shrink-seconds 0 --runs 1 --quiet-seconds 1 -f widget.yaml"
-const component = "check --seed 1 --runs 1 --minutes 0.2 --without scheduler"
+/** A suite that --minutes cuts short is inconclusive, so these flags leave out all of its cases. */
+const noCases = "--about preemption --skip-group preemption"
+const component = `check --seed 1 --runs 1 --minutes 0.2 --without scheduler ${noCases}`
 const serve = "serve -f app.yaml -f widget.yaml --cluster cluster.yaml"
 const noNode = "--properties no-node.expectations.yaml"
 const noSecret = "--properties violated.expectations.yaml"

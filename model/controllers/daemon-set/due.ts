@@ -17,6 +17,7 @@ import { readySince_ms } from "#model/controllers/replica-set/ranking.ts"
 import type { DaemonSetView } from "#model/events/controllers/daemon-set.ts"
 import { isReady } from "#model/pod/phase.ts"
 import type { Work } from "#model/specification.ts"
+import { isOverlooked } from "#model/internal/overlooked-fields.ts"
 
 export type Objects = Omit<Observed, "wall_ms">
 type Owed = Omit<Work, "write"> & { readonly write: "pod.created" | "pod.deleted" | "status.written" }
@@ -68,7 +69,8 @@ export const wrongCount = (objects: Objects, view = viewOf({ ...objects, wall_ms
   for (const [field, count] of Object.entries(countsOf(view))) {
     const reported = objects.set.status[field as keyof Counts] ?? 0
     const isOpen = field === "numberAvailable" ? reported < count : field === "updatedNumberScheduled" && !objects.hash
-    if (reported !== count && !isOpen) return `it has status.${field} ${reported}, expected ${count}`
+    if (reported === count || isOpen || isOverlooked(`status.${field}`)) continue
+    return `it has status.${field} ${reported}, expected ${count}`
   }
   return undefined
 }

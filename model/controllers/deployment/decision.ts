@@ -41,6 +41,7 @@ import {
 import { type View, words, type Write } from "#model/controllers/deployment/view.ts"
 import { type Allowed, decisionChart } from "#model/decision-chart.ts"
 import type { Specification, Work } from "#model/specification.ts"
+import { isOverlooked } from "#model/internal/overlooked-fields.ts"
 
 /** Describes the first of the sizes that is not yet written. */
 export const unscaled = ({ deployment, sets }: View, sizes: Sizes): string | undefined => {
@@ -76,6 +77,7 @@ const dueStatus = (view: View): ReadonlyArray<Work<Write>> => {
   const wrong = wrongCount(status, countsOf(view))
   if (wrong !== undefined) return [{ name: "status", write, field: "status", detail: wrong }]
   if (!areSame(status.conditions, nextConditions(view, "", false))) {
+    if (isOverlooked("status.conditions")) return []
     return [{ name: "status", write, field: "status", detail: "its conditions do not follow from its ReplicaSets" }]
   }
   if (areSame(status.conditions, nextConditions(view, "", true))) return []

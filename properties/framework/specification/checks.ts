@@ -186,7 +186,11 @@ export const prompt = <View, Write extends AnyWrite>(
   claim: Claim & { readonly work: Readonly<Record<string, Write["type"]>> }
 ): LeadsTo => {
   const includes = (name: string): boolean => Object.hasOwn(claim.work, name)
-  const property = overDeadlines(erased(component), claim, ({ prompt: due }) => due, includes)
+  const deadlinesOf = (watch: Watch): Deadlines => {
+    watch.workIds.push(claim.id)
+    return watch.prompt
+  }
+  const property = overDeadlines(erased(component), claim, deadlinesOf, includes)
   return { ...property, work: Object.keys(claim.work), deadline_ms: deadlineOf_ms(component) }
 }
 
@@ -216,6 +220,7 @@ export const settled = <View, Write extends AnyWrite>(typed: Component<View, Wri
   const component = erased(typed)
   const make: Eventually["make"] = (history, _, exempted) => {
     const watch = watchOf(history, component, claim.id)
+    watch.workIds.push(claim.id)
     const exemptionOf = (subject: ApiObject, item: Item): Exemption | undefined => {
       const { exempt = [], since_ms } = watch.obligationOf(subject, item, ({ isRefusal }) => !isRefusal)
       if (since_ms + Math.max(reaction_ms, deadlineOf_ms(component)) > (history.end_ms ?? Infinity))

@@ -22,6 +22,7 @@ import { ReachedTargets, TargetWatch } from "#properties/framework/specification
 import { retryAfterUnseenFailures_ms } from "#properties/framework/specification/unseen-failures.ts"
 import { WaivedConditions } from "#properties/framework/specification/waived-conditions.ts"
 import { obstacleBehind } from "#properties/framework/obstacles.ts"
+import { withWaivers } from "#properties/framework/specification/waived-work.ts"
 
 /** The result of checking one write. */
 export interface Verdict {
@@ -67,6 +68,8 @@ export class Watch implements Part {
   readonly hears: Part["hears"]
   /** The properties that ask it. */
   readonly ids: Array<string> = []
+  /** Those among them that check the work that is due. A waiver of one applies to all. */
+  readonly workIds: Array<string> = []
   readonly attempts: Attempts
   readonly observer: Observer<never, AnyWrite>
   readonly prompt: Deadlines
@@ -115,7 +118,8 @@ export class Watch implements Part {
       owed: (store, subject, changes) => {
         const view = this.observer.viewOf(store, subject, changes)
         if (this.#reached.isWanted && this.#isProcessing && store === history.now) this.#targets.noteView(view)
-        return component.specification.due(view)
+        if (this.#waived.ids.size === 0) return component.specification.due(view)
+        return withWaivers(this.#waived.of(this.workIds), () => component.specification.due(view))
       },
       obligationOf: (subject, item) => this.obligationOf(subject, item, () => true),
       done_ms: (subject, { write }) => this.written_ms(subject, write)

@@ -19,6 +19,7 @@ import { abortable, pool } from "#properties/harness/engine/processes/pool.ts"
 import { whenAborted, withTimeLimit } from "#properties/harness/engine/processes/signals.ts"
 import { indexAt, type Shard } from "#properties/harness/engine/mode/shard.ts"
 import { Stalled } from "#properties/harness/external/virtual-time/stall.ts"
+import { bothReplaced } from "#model/events/replaceable.ts"
 
 export interface Plan {
   readonly flags: ComponentFlags
@@ -57,6 +58,10 @@ const margin_ms = 1_000
 const overrun_max_ms = 30_000 // ASSUMED
 const progressInterval_ms = 250
 const savedInputs_max = 5
+
+/** The start of the names of a run's files. A list of controllers may be too long for that. */
+export const stemOf = ({ replaced }: Cast): string =>
+  replaced.includes(",") && replaced !== bothReplaced ? "controllers" : replaced
 
 const runsOf = ({ cast, flags, given }: Plan): number => {
   if (flags.runs !== undefined) return flags.runs
@@ -147,7 +152,7 @@ export class ComponentCampaign {
     // On virtual time the seed repeats a campaign, so only a violation needs a trace.
     const hasTrace = cast.clock === "real" || (given !== undefined && this.#runs_max === 1)
     if (!hasTrace) return { source, selfCheck }
-    const { log, trace } = this.#context.out.pathsFor(`${cast.replaced}-${seed}-${index}`)
+    const { log, trace } = this.#context.out.pathsFor(`${stemOf(cast)}-${seed}-${index}`)
     const why = `run ${index} of plimsoll check --without ${cast.replaced}`
     return { source, selfCheck, trace: { path: trace, log, why } }
   }

@@ -7,8 +7,9 @@ import { generatorTag } from "#properties/harness/engine/pages/html.ts"
 import type { Finding, MetDefect } from "#properties/harness/engine/report/report.ts"
 import { bullets, type Content, facts, html, joined, prose, sentence } from "#properties/harness/spec/site/markup.ts"
 import type { Counts, Fact } from "#traces/page-data/campaign.ts"
-import { type CaseRow, statusCounts } from "#properties/harness/component/suite-report.ts"
+import { type CaseRow, statusCounts, suiteScore } from "#properties/harness/component/suite-report.ts"
 import { causeLine } from "#properties/harness/component/cause-counts.ts"
+import { unmetText, type WaivedCondition } from "#properties/harness/component/waivers.ts"
 
 const statuses = ["failed", "not met", "not exercised", "passed"] as const
 
@@ -27,7 +28,7 @@ export interface Row {
   /** The known defects that the program has shown in this property. Without a failure, they make it "not met". */
   readonly defects?: ReadonlyArray<{ readonly name: string; readonly says: string }>
   /** The waived conditions that its writes have failed. They have the same effect. */
-  readonly waived?: ReadonlyArray<{ readonly condition: string; readonly writes: number }>
+  readonly waived?: ReadonlyArray<WaivedCondition>
   readonly failure?: Pick<Finding, "causes" | "message" | "runs" | "steps"> | undefined
 }
 
@@ -36,11 +37,13 @@ export interface Conformance {
   readonly programs: ReadonlyArray<string>
   /** Of Plimsoll, and so of the specification. */
   readonly version: string
-  /** Ends with a slash. */
-  readonly specUrl: string
+  /** Ends with a slash. Without it the page has no links to the specification. */
+  readonly specUrl: string | undefined
   readonly verdict: { readonly word: string; readonly sentence: string; readonly reasons: ReadonlyArray<string> }
   readonly command: string
   readonly facts: ReadonlyArray<Fact>
+  /** The summary's row about the refused requests, if it has one. */
+  readonly refused?: Fact | undefined
   /** Empty if no suite was played. */
   readonly cases: ReadonlyArray<CaseRow>
   readonly rows: ReadonlyArray<Row>
@@ -73,6 +76,7 @@ th:first-child { width: 7.5rem; } th:last-child { width: 5rem; } th:last-child, 
 td p { margin: .15rem 0 0; overflow-wrap: anywhere; } summary { cursor: pointer; }
 dl { display: grid; grid-template-columns: max-content minmax(0, 1fr); gap: .2rem 1.2rem; } dd { margin: 0; }
 dt, .muted { color: var(--muted); }
+.score { margin: 1.2rem 0 0; font-size: 1.6rem; font-weight: 600; }
 .counts { display: flex; flex-wrap: wrap; gap: .8rem; padding: 0; list-style: none; }
 .counts li { padding: .6rem 1.2rem; border-radius: 6px; } .counts b { display: block; font-size: 1.8rem; }
 span.status { padding: .1rem .45rem; border-radius: 4px; font-size: 13px; white-space: nowrap; }
@@ -84,8 +88,10 @@ span.status { padding: .1rem .45rem; border-radius: 4px; font-size: 13px; white-
 
 const classOf = (status: string): string => status.replace(" ", "-")
 
-const link = ({ address, id }: Row, specUrl: string): Content =>
-  address === undefined ? html`<code>${id}</code>` : html`<a href="${specUrl}${address}"><code>${id}</code></a>`
+const link = ({ address, id }: Row, specUrl: string | undefined): Content =>
+  address === undefined || specUrl === undefined
+    ? html`<code>${id}</code>`
+    : html`<a href="${specUrl}${address}"><code>${id}</code></a>`
 
 const failureText = ({ causes = [], message, runs, steps }: NonNullable<Row["failure"]>): Content => {
   const more = steps.length > steps_max ? [`… and ${plural(steps.length - steps_max, "more step")}`] : []
@@ -103,12 +109,7 @@ const defectsText = ({ defects = [] }: Row): Content =>
   )
 
 const waivedText = ({ waived = [] }: Row): Content =>
-  waived.map(
-    ({ condition, writes }) =>
-      html`<p>
-        <b>Waived condition <code>${condition}</code>:</b> not met by ${plural(writes, "write")}.
-      </p>`
-  )
+  waived.map((waiver) => html`<p><b>Waived:</b> ${sentence(unmetText(waiver))}</p>`)
 
 const exemptionsText = (exempted: Counts): Content => {
   const used = Object.entries(exempted).filter(([, cases]) => cases > 0)
@@ -116,7 +117,7 @@ const exemptionsText = (exempted: Counts): Content => {
   return used.length > 0 && html`<p class="muted">${plural(total(exempted), "further case")} exempted: ${names}</p>`
 }
 
-const rowHtml = (row: Row, specUrl: string): Content =>
+const rowHtml = (row: Row, specUrl: string | undefined): Content =>
   html`<tr id="${row.id}">
     <td><span class="status ${classOf(row.status)}">${row.status}</span></td>
     <td>
@@ -128,7 +129,7 @@ const rowHtml = (row: Row, specUrl: string): Content =>
     <td>${row.cases > 0 && count(row.cases)}</td>
   </tr> `
 
-const table = (rows: ReadonlyArray<Row>, specUrl: string): Content => {
+const table = (rows: ReadonlyArray<Row>, specUrl: string | undefined): Content => {
   const sorted = statuses.flatMap((status) => rows.filter((row) => row.status === status))
   return html`<table>
     <thead>
@@ -157,7 +158,7 @@ const counts = (requirements: ReadonlyArray<Row>): Content => {
   </ul>`
 }
 
-const requirementsSection = (rows: ReadonlyArray<Row>, specUrl: string): Content => {
+const requirementsSection = (rows: ReadonlyArray<Row>, specUrl: string | undefined): Content => {
   const groups = [...groupBy(rows, ({ id }) => id.split(".")[0]!)]
   return html`<h2 id="requirements">Requirements</h2>
     <p>
@@ -166,6 +167,7 @@ const requirementsSection = (rows: ReadonlyArray<Row>, specUrl: string): Content
       requirement is not met if the program has shown a known defect of Kubernetes in it, or has failed a waived
       condition.
     </p>
+    ${counts(rows)}
     ${groups.map(
       ([name, group]) =>
         html`<h3>${name} <small class="muted">${tallyText(group)}</small></h3>
@@ -250,7 +252,7 @@ const defectsSection = (defects: ReadonlyArray<MetDefect>): Content => {
   )
 }
 
-const internalSection = (rows: ReadonlyArray<Row>, specUrl: string): Content => {
+const internalSection = (rows: ReadonlyArray<Row>, specUrl: string | undefined): Content => {
   const items = [...groupBy(rows, ({ reason }) => reason ?? "")].map(
     ([mechanism, group]) =>
       html`<details>
@@ -269,7 +271,7 @@ const internalSection = (rows: ReadonlyArray<Row>, specUrl: string): Content => 
   )
 }
 
-const caseHtml = ({ id, message, name, property, reason, status }: CaseRow): Content =>
+const caseHtml = ({ id, message, name, property, reason, sharedViolation, status }: CaseRow): Content =>
   html`<tr id="${id}">
     <td><span class="status ${status}">${status}</span></td>
     <td>
@@ -282,6 +284,7 @@ const caseHtml = ({ id, message, name, property, reason, status }: CaseRow): Con
         </p>`
       }
       ${reason !== undefined && html`<p class="muted">${sentence(reason)}</p>`}
+      ${sharedViolation !== undefined && html`<p>Beside other cases it violated <code>${sharedViolation}</code>.</p>`}
     </td>
   </tr>`
 
@@ -299,7 +302,6 @@ const suiteSection = (cases: ReadonlyArray<CaseRow>): Content => {
   return (
     cases.length > 0 &&
     html`<h2 id="suite">Suite</h2>
-      <p>${plural(cases.length, "case")}: ${statusCounts(cases)}.</p>
       ${items}`
   )
 }
@@ -312,6 +314,7 @@ export const conformancePage = (conformance: Conformance): string => {
     ...requirements.filter(({ status }) => status === "failed" || status === "not met"),
     ...conformance.otherFailures
   ]
+  const { refused } = conformance
   const title = `Conformance report: ${programs.join(" and ")}`
   return html`<!doctype html>
     <html lang="en">
@@ -329,10 +332,16 @@ export const conformancePage = (conformance: Conformance): string => {
         <h1>${title}</h1>
         <p class="muted">
           Checked as the ${component} of Kubernetes 1.36, against the
-          <a href="${specUrl}index.html">specification</a> of Plimsoll ${version}.
+          ${specUrl === undefined ? "specification" : html`<a href="${specUrl}index.html">specification</a>`} of
+          Plimsoll ${version}.
         </p>
-        ${counts(requirements)}
+        ${conformance.cases.length > 0 && html`<p class="score">${suiteScore(conformance.cases)}</p>`}
         <p><b>Verdict: ${verdict.word}.</b> ${sentence(verdict.sentence)}</p>
+        ${
+          refused !== undefined &&
+          html`<p><b>The API server refused ${refused[1]}.</b></p>
+            ${bullets(refused.slice(2))}`
+        }
         ${bullets(failed.map(({ id }) => html`<a href="#${id}"><code>${id}</code></a>`))}
         ${bullets(verdict.reasons.filter((reason) => reason !== verdict.sentence).map(sentence))}
         ${facts([

@@ -5,7 +5,7 @@ import { writeExport } from "#properties/harness/spec/spec-directory.ts"
 import { type Conformance, conformancePage, type Row } from "#properties/harness/component/conformance-page.ts"
 import { componentFlags } from "#properties/harness/component/flags.ts"
 import { replacedProperties, replacedReport } from "#properties/harness/external/replaced-report.ts"
-import { type Checked, waiversOf } from "#properties/harness/component/report.ts"
+import { type Checked, violatedTogether, waiversOf } from "#properties/harness/component/report.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { version } from "#properties/harness/engine/package-files.ts"
 import { statusOf } from "#properties/harness/engine/report/claims.ts"
@@ -68,7 +68,7 @@ const rowsOf = (checked: Checked): ReadonlyArray<Row> => {
   const { findings, plan, tally } = checked
   const waivers = waiversOf(checked)
   const { replaced } = plan.cast
-  const violated = new Set(findings.map(({ property }) => property))
+  const violated = new Set([...findings.map(({ property }) => property), ...tally.sharedProperties])
   const results = replacedReport(replaced, tally.replacedCases.counts(), violated).properties
   return replacedProperties(replaced).map(({ id, profile, says }, index): Row => {
     const result = results[index]!
@@ -78,7 +78,8 @@ const rowsOf = (checked: Checked): ReadonlyArray<Row> => {
     if (!plan.selected.has(id)) return { ...common, status: "not exercised", reason: "--only or --skip left it out" }
     const finding = findings.find(({ property }) => property === id)
     const { exempted, reason, verdict } = result
-    const failure = finding && failureOf(finding)
+    const together = verdict === "violated" ? { message: violatedTogether, runs: 1, steps: [] } : undefined
+    const failure = finding === undefined ? together : failureOf(finding)
     const waived = waivers.filter(({ property, writes }) => property === id && writes > 0)
     const counted = { ...common, cases: checkedOf(result), exempted, defects, failure, waived }
     if (defects.length + waived.length > 0 && verdict !== "violated") return { ...counted, status: "not met" }
@@ -112,6 +113,7 @@ const commandOf = ({ plan: { cast, flags, seed }, tally }: Checked): string => {
   }
   const inputs = {
     case: flags.case,
+    repeat: flags.repeat,
     skipGroup: flags.skipGroup,
     examples: flags.examples ? undefined : false,
     corpus: flags.corpus && basename(flags.corpus)
@@ -126,16 +128,17 @@ const commandOf = ({ plan: { cast, flags, seed }, tally }: Checked): string => {
   return commandText(["check"], { ...chosen, strict, ...inputs, ...code, command: flags.command.map(withoutDirectory) })
 }
 
-type CommonParts = Pick<Conformance, "facts" | "knownDefects" | "specUrl" | "verdict" | "version">
+type CommonParts = Pick<Conformance, "facts" | "knownDefects" | "refused" | "specUrl" | "verdict" | "version">
 
 /** The parts of the page that follow from the report alone. */
-export const commonParts = (report: Report, specUrl: string): CommonParts => {
+export const commonParts = (report: Report, specUrl: string | undefined): CommonParts => {
   const { reasons, sentence, verdict } = conclude(report)
   return {
     version,
-    specUrl: specUrl.replace(/\/?$/, "/"),
+    specUrl: specUrl?.replace(/\/?$/, "/"),
     verdict: { word: verdictWords[verdict], sentence, reasons: reasons.map(({ message }) => message) },
     facts: report.facts.filter(([label]) => !omittedFacts.includes(label)),
+    refused: report.opening?.find(([label]) => label === "Refused"),
     knownDefects: report.knownDefects ?? []
   }
 }
@@ -151,7 +154,9 @@ export const conformanceOf = (report: Report, checked: Checked, specUrl: string)
   const others = report.claims.filter(({ id, kind }) => !isListed(id) && kind !== "sometimes")
   return {
     ...commonParts(report, specUrl),
-    component: specifiedName(cast.replaced).replace(",", " and "),
+    component: specifiedName(cast.replaced)
+      .replace(/,(?=[^,]*$)/, " and ")
+      .replaceAll(",", ", "),
     programs: checked.program.adapters ?? ownPrograms,
     command: commandOf(checked),
     packages: checked.coverage?.packages ?? [],
@@ -167,20 +172,10 @@ export const conformanceOf = (report: Report, checked: Checked, specUrl: string)
   }
 }
 
-/** Writes a page, and adds its path to the report. Without `specUrl`, it writes the specification too. */
-export const withPage = (
-  report: Report,
-  { name, specUrl }: { readonly name: string; readonly specUrl: string | undefined },
-  contentFor: (specUrl: string) => Conformance,
-  { out, progress, signal }: ModeContext
-): Report => {
-  const conformance = knownSecrets.maskAll(contentFor(specUrl ?? specDirectory))
+/** Writes a page, and adds its path to the report. */
+export const withPage = (report: Report, name: string, content: Conformance, { out }: ModeContext): Report => {
+  const conformance = knownSecrets.maskAll(content)
   const page = writePage(out.pathsFor(name).page, (path) => writeText(path, conformancePage(conformance)))
-  if (page !== undefined && specUrl === undefined && !signal.aborted) {
-    progress.update(1, "writing the specification")
-    const directory = join(out.path, specDirectory)
-    writtenIfPossible(directory, () => writeExport(directory, specFiles()))
-  }
   return {
     ...report,
     facts: [...report.facts, ...optionalRow("Conformance", page)],
@@ -193,5 +188,11 @@ export const withConformancePage = (report: Report, checked: Checked, context: M
   const { flags, given, shard } = checked.plan
   if (given !== undefined) return report
   const name = shard.count === 1 ? "conformance" : `conformance-${shard.index}-of-${shard.count}`
-  return withPage(report, { name, specUrl: flags.specUrl }, (url) => conformanceOf(report, checked, url), context)
+  const paged = withPage(report, name, conformanceOf(report, checked, flags.specUrl ?? specDirectory), context)
+  if (flags.specUrl === undefined && !context.signal.aborted) {
+    context.progress.update(1, "writing the specification")
+    const directory = join(context.out.path, specDirectory)
+    writtenIfPossible(directory, () => writeExport(directory, specFiles()))
+  }
+  return paged
 }

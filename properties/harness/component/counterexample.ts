@@ -9,7 +9,7 @@ import type { Plan } from "#properties/harness/component/campaign.ts"
 import { compare, ignoreStall, isAllowed, playOlder, sameViolation } from "#properties/harness/component/comparison.ts"
 import { componentFlags } from "#properties/harness/component/flags.ts"
 import type { Play, Player } from "#properties/harness/component/player.ts"
-import type { Failure } from "#properties/harness/component/tally.ts"
+import { type Failure, isTogether, type Tally } from "#properties/harness/component/tally.ts"
 import { existingText } from "#properties/harness/manifests/waivers.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { liveFinding } from "#properties/harness/serve/report.ts"
@@ -23,6 +23,9 @@ import { Shrinker } from "#properties/harness/engine/shrink.ts"
 import { failureOf, pinned } from "#properties/harness/engine/shrink/counterexample.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import { specifiedName } from "#model/controllers/names.ts"
+import { withCauses } from "#properties/harness/component/cause-counts.ts"
+import { refusalRows } from "#properties/harness/component/refusals.ts"
+import { repeatFor, togetherRow } from "#properties/harness/component/shared-violations.ts"
 
 interface Shrunk {
   readonly failure: Failure
@@ -125,9 +128,15 @@ const rerunCommand = (played: object, { cast, flags }: Plan): string => {
 const listedRuns_max = 10
 
 const caseRow = ({ count, run }: Failure, plan: Plan): Fact => {
+  const { together } = run
+  const { seed } = plan
+  if (together !== undefined) {
+    const played = { case: together.cases.map(({ id }) => id), repeat: repeatFor(together), seed }
+    return togetherRow(together, rerunCommand(played, plan))
+  }
   const { id, name } = plan.suite.cases[run.index]!
   const others = count === 1 ? [] : [`${plural(count - 1, "more case or run", "more cases or runs")} violated it too`]
-  return ["Case", `${id}: ${name}`, rerunCommand({ case: [id], seed: plan.seed }, plan), ...others]
+  return ["Case", `${id}: ${name}`, rerunCommand({ case: [id], repeat: plan.flags.repeat, seed }, plan), ...others]
 }
 
 const runRow = (failure: Failure, plan: Plan): Fact => {
@@ -201,6 +210,7 @@ const recordedFinding = async (shrunk: Shrunk, plan: Plan, player: Player, conte
     ...finding,
     ...comparedParts(failure, plan),
     details: [
+      ...refusalRows(failure.broken, failure.run),
       runRow(failure, plan),
       ...optionalRow("Older", olderText(failure)),
       ...finding.details.filter(([label]) => label === "Shrunk" && isMinimal !== undefined),
@@ -217,7 +227,8 @@ const realTimeFinding = (failure: Failure, plan: Plan): Finding => {
   const { trace, violations } = run
   const finding =
     trace === undefined ? findingOf(broken) : liveFinding(broken, { trace, violations }, plan.flags.properties)
-  return { ...finding, runs: count, details: [runRow(failure, plan), ...optionalRow("Log", run.log)] }
+  const details = [...refusalRows(broken, run), runRow(failure, plan), ...optionalRow("Log", run.log)]
+  return { ...finding, runs: count, details }
 }
 
 const optionalFinding = (failure: Failure, plan: Plan): Finding => {
@@ -227,18 +238,24 @@ const optionalFinding = (failure: Failure, plan: Plan): Finding => {
 }
 
 export const findingsOf = async (
-  all: ReadonlyArray<Failure>,
+  { causes, failures: all }: Tally,
   plan: Plan,
   { local, play }: Players,
   context: ModeContext
 ): Promise<ReadonlyArray<Finding>> => {
   const failures = all.filter(({ broken }) => !plan.optional.has(broken.id))
-  const waived = all.filter((failure) => !failures.includes(failure)).map((failure) => optionalFinding(failure, plan))
-  if (plan.cast.clock === "real") return [...failures.map((failure) => realTimeFinding(failure, plan)), ...waived]
+  const completed = (finding: Finding, { run }: Failure): Finding =>
+    isTogether(run) ? finding : withCauses(finding, causes)
+  const waived = all
+    .filter((failure) => !failures.includes(failure))
+    .map((failure) => completed(optionalFinding(failure, plan), failure))
+  if (plan.cast.clock === "real") {
+    return [...failures.map((failure) => completed(realTimeFinding(failure, plan), failure)), ...waived]
+  }
   const findings: Array<Finding> = []
   for (const shrunk of await shrinkAll(failures, plan, play, context)) {
     context.progress.update(1, `recording ${shrunk.failure.broken.id}`)
-    findings.push(await recordedFinding(shrunk, plan, local, context))
+    findings.push(completed(await recordedFinding(shrunk, plan, local, context), shrunk.failure))
   }
   return [...findings, ...waived]
 }

@@ -16,7 +16,9 @@ import {
 export const componentFlags = {
   command: command("the process that takes the component's place (default: the real one); a second -- separates two"),
   ...programFlags,
-  without: text("The component to leave out, such as scheduler, controller-manager, job, etcd, kubelet or kube-proxy"),
+  without: text(
+    "The component to leave out, such as scheduler, controller-manager, etcd or kubelet, or controllers: job,cron-job"
+  ),
   source: list("Build the real component from this checkout of its repository"),
   release: text("Build this published version of the real component, such as v1.35.4"),
   filename: {
@@ -25,6 +27,7 @@ export const componentFlags = {
   },
   runs: integer("Number of runs after the suite (default without --minutes: 30; in real time 3; with -f 1)", 0),
   case: list("Play only this case of the suite, or this group of cases"),
+  repeat: integer("Play each cluster of the suite up to this many times, to meet a race (default: 1)", 1),
   skipGroup: list("Skip this group of the suite, for a feature that the program lacks, such as preemption"),
   jobs: integer("Number of runs at a time (default: 1 per core; in real time 24 of the suite)", 1),
   shard: text("Run shard I/N of the suite and the runs, which gives its own verdict (default: 1/1)"),
@@ -43,7 +46,9 @@ export const componentFlags = {
   selfCheck: toggle("On virtual time, repeat each run, and compare the events byte for byte"),
   confirm,
   require: list("Also require this optional profile: scores"),
-  waive: list("Accept writes that fail only this condition, given as PROPERTY/CONDITION; it is shown as not met"),
+  waive: list(
+    "Accept what fails only in this condition, field or work, given as PROPERTY/NAME; it is shown as not met"
+  ),
   strict: toggle("Fail on the known defects of Kubernetes too"),
   specUrl: text("Where conformance.html finds the specification (default: a copy beside it, in spec/)"),
   about,

@@ -33,6 +33,8 @@ import { noWatch } from "#properties/framework/history/clients.ts"
 import { noProgress, noteProgress, type Progress } from "#properties/harness/engine/suite/results.ts"
 import { HostStalls, mayFollowStarvation, type Stalls } from "#properties/harness/component/host-stalls.ts"
 import { withRelease } from "#properties/harness/component/program-release.ts"
+import { addedCounts } from "#properties/harness/engine/counts.ts"
+import type { Refusal } from "#properties/harness/external/server/responses.ts"
 
 /** What all runs of a campaign share. */
 export interface Cast extends Pick<ComponentOptions, "commands" | "isConfined" | "turn_max_ms"> {
@@ -86,6 +88,9 @@ export interface Outcome extends Stalls {
   /** The reason among them, if the run ended while the program waited for a resource that is not served. */
   readonly awaiting?: string | undefined
   readonly requests: number
+  /** The responses to the program's requests, by outcome. */
+  readonly responses: Counts
+  readonly refusals: ReadonlyArray<Refusal>
   readonly lines: number
   readonly simulated_ms: number
   readonly faults: Counts
@@ -214,6 +219,7 @@ export class Player {
     const played = await Effect.runPromise(log === undefined ? run : endingLog(run, log))
     if (trace !== undefined) finishTrace(played, trace)
     const { counts, ...result } = played.result
+    const { responses = [] } = played
     return {
       input: withExternalProcesses(played.input, replaced, clock),
       isQuiescent: result.rested,
@@ -224,6 +230,8 @@ export class Player {
       progress,
       awaiting: awaited.reasons[0],
       requests: played.requests,
+      responses: addedCounts(responses.map(({ outcomes }) => outcomes)),
+      refusals: responses.flatMap(({ refusals }) => refusals),
       lines: counts.lines,
       simulated_ms: counts.virtual_ms,
       faults: counts.faults,

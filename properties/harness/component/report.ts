@@ -5,7 +5,7 @@ import type { Plan } from "#properties/harness/component/campaign.ts"
 import { changesDoubt, changesUndecided, codeFacts } from "#properties/harness/component/code-report.ts"
 import { isAllowed } from "#properties/harness/component/comparison.ts"
 import { defectsRemark, type ShownDefect, strictFinding } from "#properties/harness/component/defects.ts"
-import { replacedParts, replacedReport } from "#properties/harness/external/replaced-report.ts"
+import { replacedParts, replacedProperties, replacedReport } from "#properties/harness/external/replaced-report.ts"
 import type { RunRecord, Tally } from "#properties/harness/component/tally.ts"
 import type { CodeCoverage } from "#properties/harness/external/coverage-report.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
@@ -28,13 +28,20 @@ import type { Property } from "#properties/framework/property.ts"
 import { externalOnly } from "#properties/replaced.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import type { SuiteOutcome } from "#properties/harness/component/suite-campaign.ts"
-import { caseRows, skippedRemark, suiteFacts, suiteUndecided } from "#properties/harness/component/suite-report.ts"
+import {
+  caseRows,
+  skippedRemark,
+  suiteFacts,
+  suiteOpening,
+  suiteUndecided
+} from "#properties/harness/component/suite-report.ts"
 import {
   unusedWaiver,
   type WaivedCondition,
   waivedConditions,
   waivedFinding
 } from "#properties/harness/component/waivers.ts"
+import { refusedFacts, requestsText } from "#properties/harness/component/refusals.ts"
 
 export interface Checked {
   readonly plan: Plan
@@ -53,6 +60,7 @@ export interface Checked {
   readonly wall_ms: number
 }
 
+export const violatedTogether = "it was violated in a cluster with several cases, and another finding stands for that"
 const undecidedExamples_max = 5
 
 const runsText = ({ plan, suite, tally, wall_ms }: Checked): string => {
@@ -112,7 +120,7 @@ const factsOf = (
       "Quiescence",
       `reached in ${count(runs.filter((run) => run.isQuiescent).length)} of ${plural(runs.length, "run")}`
     ],
-    ["Requests", `${count(sumOf(runs, (run) => run.requests))} of ${processes}`],
+    ["Requests", requestsText(runs, processes)],
     ["Faults", `${count(clusterFaults)} in the cluster; ${count(processFaults)} aimed at ${processes}`],
     ...optionalRow("Replay", trace && commandText(["replay", trace], { properties: flags.properties })),
     ...optionalRow("Log", first?.log),
@@ -157,7 +165,7 @@ const strictFindings = (checked: Checked): ReadonlyArray<Finding> => {
 }
 
 export const waiversOf = ({ plan, tally }: Checked): ReadonlyArray<WaivedCondition> =>
-  waivedConditions(plan.flags.waive, tally.replacedCases.counts())
+  waivedConditions(plan.flags.waive, replacedProperties(plan.cast.replaced), tally.replacedCases.counts())
 
 const waivedFindings = (checked: Checked): ReadonlyArray<Finding> =>
   waiversOf(checked)
@@ -180,7 +188,7 @@ const heldSentence = (checked: Checked, doubts: ReadonlyArray<string | undefined
   return limits.length === 0 ? held : `${held}, but ${limits.join(", and ")}`
 }
 
-const runJson = ({ faults, violations, ...run }: RunRecord): object => ({
+const runJson = ({ faults, refusals: _refusals, violations, ...run }: RunRecord): object => ({
   ...run,
   clusterFaults: total(faults) - run.processFaults,
   violations: violations.map(violationJson)
@@ -192,9 +200,10 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
   const { cast, given, seed, selected } = plan
   const runs = [...tally.suiteRuns, ...tally.runs]
   const suite = caseRows(plan.suite, checked.suite)
+  const { sharedProperties } = tally
   const cases = tally.cases.counts()
   const replacedCases = tally.replacedCases.counts()
-  const violated = new Set(findings.map(({ property }) => property))
+  const violated = new Set([...findings.map(({ property }) => property), ...sharedProperties])
   const replaced = replacedReport(cast.replaced, replacedCases, violated, selected)
   const ofCluster = checked.properties.filter(
     (property) => selected.has(property.id) && !externalOnly.includes(property)
@@ -206,12 +215,15 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
   const { claims, facts, undecided } = replacedParts(replaced, others)
   const doubt = changesDoubt(plan, coverage)
   return {
-    claims: [...claims, ...tally.charts.filter(({ id }) => selected.has(id))],
+    claims: [...claims, ...tally.charts.filter(({ id }) => selected.has(id))].map((claim) =>
+      sharedProperties.includes(claim.id) ? { ...claim, undecided: violatedTogether } : claim
+    ),
     only: choice.only,
     findings,
     knownDefects: knownDefectsIn(addedCases([replacedCases, cases])),
     unmodelled: checked.plan.given?.unmodelled ?? [],
     undecided: [...undecidedOf(checked, context), ...notCompared(checked), ...changesUndecided(coverage), ...undecided],
+    opening: [...suiteOpening(suite), ...refusedFacts(runs, context.isVerbose)],
     facts: [
       ...factsOf(checked, runs, suiteFacts(suite, checked.suite.wall_ms, context.isVerbose)),
       ...facts,
@@ -239,6 +251,7 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
       wall_ms,
       clock: cast.clock,
       suite,
+      responses: addedCounts(runs.map((run) => run.responses)),
       runs: tally.runs.map(runJson),
       replaced,
       otherProperties,

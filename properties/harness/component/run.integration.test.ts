@@ -24,6 +24,6 @@ it.each([
 })
 
 it("the trace of a generated run replays without the program, whatever its timing was", async () => {
-  const { runs: [run] } = await check("controller-manager", "--minutes", "0.2")
+  const { runs: [run] } = await check("controller-manager", "--minutes", "0.2", "--no-examples")
   expect(JSON.parse((await inProcess("replay", run.trace, "--json")).stdout)).toMatchObject({ same: true })
 })

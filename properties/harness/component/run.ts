@@ -42,7 +42,6 @@ import { externalOnly } from "#properties/replaced.ts"
 import { SuiteCampaign } from "#properties/harness/component/suite-campaign.ts"
 import { chooseCases } from "#properties/harness/component/suite-choice.ts"
 import { Tally } from "#properties/harness/component/tally.ts"
-import { withCauses } from "#properties/harness/component/cause-counts.ts"
 import { checkWaivers } from "#properties/harness/component/waivers.ts"
 import { replacedProperties } from "#properties/harness/external/replaced-report.ts"
 import { programRelease } from "#properties/harness/component/program-release.ts"
@@ -167,8 +166,7 @@ const checkProgram = (setup: Setup, program: Program, context: ModeContext): Pro
       own
     )
     const players = { play, local: new Player(plan.cast, own) }
-    const found = yield* Effect.promise(() => findingsOf(failures, plan, players, context))
-    const findings = found.map((finding) => withCauses(finding, tally.causes))
+    const findings = yield* Effect.promise(() => findingsOf(tally, plan, players, context))
     const choice = { ...filter, ...own }
     const coverage = coverageOf(plan, tally, context.out)
     const corpusNote = describeCorpus?.()

@@ -7,6 +7,8 @@ import { Tally } from "#properties/harness/component/tally.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { casesOf } from "#properties/harness/engine/suite.ts"
 import { noProgress } from "#properties/harness/engine/suite/results.ts"
+import { repeatFor } from "#properties/harness/component/shared-violations.ts"
+import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
 
 const all = casesOf("endpointslice-controller")
 const together = all.slice(0, 3)
@@ -23,17 +25,19 @@ const held = {
   started_ms: 11_000
 }
 const violationOf = ({ id }) => ({ id: "broken", kind: "liveness", at_ms: 1, objects: [{ namespace: id }] })
+const exit = { id: "operator.keeps-running", kind: "safety", at_ms: 1, objects: [], message: "panic: on purpose" }
 const has = ({ operations }, { id }) => operations.some(({ topic }) => topic === id)
 
 const playSuite = async (cases, play, flags = {}) => {
   const said = []
   const plan = {
-    flags,
-    cast: { replaced: "endpointslice-controller", clock: "real" },
+    flags: { shrinkSeconds: 60, ...flags },
+    cast: { replaced: "endpointslice-controller", clock: flags.clock ?? "real" },
     suite: { cases },
     seed: flags.seed ?? 1,
+    jobs: 1,
     shard: { index: 1, count: 1 },
-    selected: new Set(["broken"]),
+    selected: new Set(["broken", exit.id]),
     optional: new Map(),
     began_ms: performance.now()
   }
@@ -45,7 +49,12 @@ const playSuite = async (cases, play, flags = {}) => {
   }
   const session = { play, context, tally: new Tally(), failedFast: new AbortController() }
   const outcome = await new SuiteCampaign(plan, session).run()
-  return { ...outcome, said, statuses: [...outcome.results.values()].map(({ status }) => status) }
+  return {
+    ...outcome,
+    said,
+    failures: session.tally.failures,
+    statuses: [...outcome.results.values()].map(({ status }) => status)
+  }
 }
 
 it("a failure hides no other case, although a run reports only its first", async () => {
@@ -56,14 +65,74 @@ it("a failure hides no other case, although a run reports only its first", async
   expect(statuses).toEqual(["failed", "passed", "failed"])
 })
 
-it("a violation is shown while its run goes on, and --fail-fast ends that run", async () => {
+it("a violation is shown while its run goes on, and --fail-fast then plays only its case", async () => {
   const play = async (_, signal, { onViolation }) => {
     onViolation(violationOf(together[1]), false)
     return { ...held, isInterrupted: signal.aborted, violations: [violationOf(together[1])] }
   }
-  const { said, statuses } = await playSuite(together, play, { failFast: true })
-  expect(said).toEqual([expect.stringContaining(together[1].name)])
+  const { said, statuses } = await playSuite(together, play, { failFast: true, clock: "virtual" })
+  expect(said).toEqual(["a cluster with 3 cases violated broken", expect.stringContaining(together[1].name)])
   expect(statuses).toEqual(["skipped", "failed", "skipped"])
+})
+
+const idsOf = ({ run }) => run.together?.cases.map(({ id }) => id) ?? run.about
+const several = runsOf(all, "virtual")[0].slice(0, 8)
+
+it("cases that fail only together pass, and give one failure with the smallest set", async () => {
+  const play = async ({ source }) => {
+    const blamed = has(source, several[2]) ? several.slice(5).filter((one) => has(source, one)) : []
+    return { ...held, violations: blamed.slice(0, 1).map(violationOf) }
+  }
+  const { blamed, failures, statuses } = await playSuite(several, play, { clock: "virtual" })
+  expect(statuses).toEqual(several.map(() => "passed"))
+  expect(new Set(blamed.keys())).toEqual(new Set(several.slice(5)))
+  expect(failures.map(idsOf)).toEqual([[several[2].id, several[5].id]])
+})
+
+it("an exit is shown at once, and fails the case that causes it instead of the one that then waits", async () => {
+  const play = async ({ source }) => {
+    const waiting = several.filter((one) => has(source, one)).slice(0, 1)
+    return { ...held, violations: has(source, several[6]) ? [exit, ...waiting.map(violationOf)] : [] }
+  }
+  const { failures, said, statuses } = await playSuite(several, play, { clock: "virtual" })
+  expect(said[0]).toBe("a cluster with 8 cases violated operator.keeps-running: panic: on purpose")
+  expect(statuses).toEqual(several.map((one) => (one === several[6] ? "failed" : "passed")))
+  expect(failures.map(idsOf)).toEqual([several[6].id])
+})
+
+it("a race is a failure with the number of tries in which it recurred, even if it names no object", async () => {
+  const pair = together.slice(0, 2)
+  const play = async ({ source }) => {
+    const isRace = pair.every((one) => has(source, one)) && source.seed % 3 === 1
+    return { ...held, violations: isRace ? [exit] : [] }
+  }
+  const { failures, statuses } = await playSuite(pair, play)
+  expect(statuses).toEqual(["passed", "passed"])
+  expect(failures.map(({ run }) => run.together)).toMatchObject([{ recurrence: { tries: 12, violations: 4 } }])
+  expect(repeatFor(failures[0].run.together)).toBe(17)
+})
+
+it("a race that also meets a case alone is one failure, of that case", async () => {
+  let aloneTries = 0
+  const play = async ({ source }) => {
+    const present = together.filter((one) => has(source, one))
+    const isRace = present.length > 1 || (present[0] === together[0] && aloneTries++ === 0)
+    return { ...held, violations: isRace ? present.map(violationOf) : [] }
+  }
+  const { failures, statuses } = await playSuite(together, play)
+  expect(statuses).toEqual(["failed", "passed", "passed"])
+  expect(failures.map(idsOf)).toEqual([[together[0].id]])
+})
+
+it("--repeat meets a violation that the first try misses", async () => {
+  const play = async ({ source }) => ({ ...held, violations: source.seed === 2 ? [violationOf(together[0])] : [] })
+  const statusesWith = async (repeat) => (await playSuite([together[0]], play, { repeat, clock: "virtual" })).statuses
+  expect([await statusesWith(1), await statusesWith(3)]).toEqual([["passed"], ["failed"]])
+})
+
+it("a suite that --minutes cuts short is inconclusive", async () => {
+  const outcome = await playSuite(together, async () => held, { minutes: 0.1 })
+  expect(suiteUndecided(outcome)).toEqual([expect.stringContaining("--minutes ended the suite")])
 })
 
 it("a violation after a stall of the host counts only if it recurs without one", async () => {

@@ -1,7 +1,7 @@
 /** Plays a component's suite against the program under test. */
 import { rmSync } from "node:fs"
-import { type Plan, run_min_ms, type Session } from "#properties/harness/component/campaign.ts"
-import { comparedWithOlder, ignoreStall, isAllowed, sameViolation } from "#properties/harness/component/comparison.ts"
+import { type Plan, run_min_ms, type Session, stemOf } from "#properties/harness/component/campaign.ts"
+import { ignoreStall } from "#properties/harness/component/comparison.ts"
 import type { Outcome, Play, Task } from "#properties/harness/component/player.ts"
 import { SideBySide } from "#properties/harness/component/side-by-side.ts"
 import type { Tally } from "#properties/harness/component/tally.ts"
@@ -16,7 +16,9 @@ import { caseOf, type CaseResult, judgeRun } from "#properties/harness/engine/su
 import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
 import { Stalled } from "#properties/harness/external/virtual-time/stall.ts"
 import { externalStart_ms } from "#properties/framework/history/bounds.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
+import { isExit } from "#properties/harness/component/shared-violations.ts"
+import type { Sighting } from "#properties/harness/component/smallest-set.ts"
+import { SuiteFailures } from "#properties/harness/component/suite-failures.ts"
 
 /** A suite is a fixed test, so --seed changes only the runs after it, which also vary its cases. */
 const suiteSeed = 1
@@ -32,12 +34,17 @@ interface Turn {
   readonly cases: ReadonlyArray<Case>
   /** The same whichever run ends first: "3" for the fourth run, and "3.1" for the second that follows from it. */
   readonly name: string
+  /** How often it was played again because the host disturbed it. */
   readonly repeats: number
+  /** From 0 to below --repeat. */
+  readonly attempt: number
 }
 
 export interface SuiteOutcome {
   /** In the order of the suite. A shard has only its own cases. */
   readonly results: ReadonlyMap<Case, CaseResult>
+  /** By case: the property that it has violated in a cluster with other cases. */
+  readonly blamed: ReadonlyMap<Case, string>
   /** The runs without a violation, from which a campaign may go on. */
   readonly passed: ReadonlyArray<Outcome>
   /** True if several processes of the program have run at the same time. */
@@ -46,9 +53,6 @@ export interface SuiteOutcome {
 }
 
 const skipped = (reason: string, isOpen: boolean): CaseResult => ({ status: "skipped", reason, isOpen })
-
-const isWrongWrite = ({ mismatches = [] }: Broken): boolean =>
-  mismatches.some(({ condition }) => condition !== undefined)
 
 export class SuiteCampaign {
   readonly #plan: Plan
@@ -60,7 +64,11 @@ export class SuiteCampaign {
   readonly #firstWidth: number
   readonly #cases: ReadonlySet<Case>
   readonly #results = new Map<Case, CaseResult>()
-  readonly #announced = new Set<Case>()
+  readonly #failures: SuiteFailures
+  /** The cases for which a run without other cases has been planned. */
+  readonly #isolated = new Set<Case>()
+  /** Of the runs that have left files. */
+  readonly #traced: Array<Outcome> = []
   readonly #passed = new Map<string, Outcome>()
   /** True once a process of the program has reached its cluster. */
   #hasWorked = false
@@ -69,15 +77,20 @@ export class SuiteCampaign {
   /** Set if the program waits for a resource, which it would do in every other run too. */
   #awaiting: string | undefined
 
-  constructor(plan: Plan, { context, failedFast, play, tally }: Session) {
+  constructor(plan: Plan, session: Session) {
+    const { context, failedFast, play, tally } = session
     const { cast, flags, shard, suite } = plan
-    const turns = runsOf(suite.cases, cast.clock)
+    const clusters = runsOf(suite.cases, cast.clock)
       .map((cases, index) => ({ cases, name: String(index), repeats: 0 }))
       .filter((_, index) => index % shard.count === shard.index - 1)
+    const turns = Array.from({ length: flags.repeat ?? 1 }, (_, attempt) =>
+      clusters.map((turn) => ({ ...turn, name: attempt === 0 ? turn.name : `${turn.name}.try${attempt}`, attempt }))
+    ).flat()
     const isReal = cast.clock === "real"
     this.#runs = new SideBySide(turns, isReal ? (flags.jobs ?? realTimeWidth) : plan.jobs, isReal)
     this.#firstWidth = this.#runs.width
     this.#cases = new Set(turns.flatMap(({ cases }) => cases))
+    this.#failures = new SuiteFailures(plan, session)
     this.#plan = plan
     this.#play = play
     this.#context = context
@@ -94,10 +107,18 @@ export class SuiteCampaign {
     const hasTime = cast.clock === "virtual" || left_ms >= run_min_ms
     this.#showProgress()
     if (hasTime) await this.#runs.run((turn, signal) => this.#playTurn(turn, signal), stop)
-    const unplayed = skipped(this.#awaiting ?? this.#whyStopped(), this.#awaiting !== undefined)
+    const unplayed = skipped(this.#awaiting ?? this.#whyStopped(), true)
+    await this.#playFirstSuspect()
+    await this.#failures.finish({
+      play: (cases, attempt, signal) => this.#playCases({ cases, attempt, name: "again" }, signal).catch(ignoreStall),
+      width: this.#runs.width
+    })
+    for (const [one, broken] of this.#failures.failed) this.#results.set(one, { status: "failed", broken })
+    this.#removeFiles()
     const ofShard = suite.cases.filter((one) => this.#cases.has(one))
     return {
       results: new Map(ofShard.map((one) => [one, this.#results.get(one) ?? unplayed])),
+      blamed: this.#failures.shared.blamed,
       passed: [...this.#passed.keys()].toSorted().map((name) => this.#passed.get(name)!),
       wasSideBySide: this.#hasWorked && this.#runs.width > 1,
       wall_ms: Math.round(performance.now() - started_ms)
@@ -111,40 +132,61 @@ export class SuiteCampaign {
 
   #showProgress(): void {
     if (this.#cases.size === 0) return
-    const failed = [...this.#results.values()].filter(({ status }) => status === "failed").length
-    const text = `${this.#results.size} of ${plural(this.#cases.size, "case")} done, ${failed} failed`
-    this.#context.progress.update(this.#results.size / this.#cases.size, text)
+    const { failed } = this.#failures
+    const done = new Set([...this.#results.keys(), ...failed.keys()]).size
+    const text = `${done} of ${plural(this.#cases.size, "case")} done, ${failed.size} failed`
+    this.#context.progress.update(done / this.#cases.size, text)
   }
 
   /** A run in real time cannot be repeated, so it needs a trace in case it fails. */
-  #taskOf({ cases, name }: Turn): Task {
+  #taskOf({ attempt, cases, name }: Omit<Turn, "repeats">): Task {
     const { cast, flags, seed } = this.#plan
-    const source = inputOf(cases, suiteSeed, this.#delay_ms)
+    const source = inputOf(cases, suiteSeed + attempt, this.#delay_ms)
     if (cast.clock === "virtual") return { source, selfCheck: flags.selfCheck }
-    const { log, trace } = this.#context.out.pathsFor(`${cast.replaced}-${seed}-suite-${name.replaceAll(".", "-")}`)
+    const { log, trace } = this.#context.out.pathsFor(`${stemOf(cast)}-${seed}-suite-${name.replaceAll(".", "-")}`)
     return { source, trace: { path: trace, log, why: `the suite of plimsoll check --without ${cast.replaced}` } }
+  }
+
+  /** An exit of the program ends the run, because what follows shows only its effects. */
+  async #playCases(
+    turn: Omit<Turn, "repeats">,
+    signal: AbortSignal,
+    onViolation?: (broken: Broken) => void
+  ): ReturnType<Play> {
+    const exited = new AbortController()
+    const outcome = await this.#play(this.#taskOf(turn), AbortSignal.any([signal, exited.signal]), {
+      onStarted: () => void (this.#hasWorked = true),
+      onViolation: (broken, hasStalled) => {
+        if (hasStalled || !this.#isCounted(broken) || this.#plan.cast.olderCommand !== undefined) return
+        if (isExit(broken) && this.#plan.cast.clock === "real") exited.abort()
+        onViolation?.(broken)
+      }
+    })
+    if (outcome?.trace !== undefined) this.#traced.push(outcome)
+    return outcome
   }
 
   async #playTurn(turn: Turn, signal: AbortSignal): Promise<void> {
     const delay_ms = this.#delay_ms
-    const listener = {
-      onStarted: (): void => void (this.#hasWorked = true),
-      onViolation: (broken: Broken, hasStalled: boolean): void => {
-        if (!hasStalled) this.#announce(caseOf(broken, turn.cases), broken)
-      }
-    }
-    const outcome = await this.#play(this.#taskOf(turn), signal, listener).catch((error: unknown) =>
-      this.#recover(turn, error)
-    )
+    if (turn.attempt > 0 && turn.cases.every((one) => this.#failures.failed.has(one))) return
+    const announce = (broken: Broken): void => this.#failures.announce(turn.cases, broken)
+    const outcome = await this.#playCases(turn, signal, announce).catch((error: unknown) => this.#recover(turn, error))
     if (outcome === undefined) return
     this.#hasWorked = true
     this.#awaiting ??= outcome.awaiting
     if (this.#awaiting !== undefined) this.#failedFast.abort()
-    const isRepeated = !outcome.isInterrupted && this.#repeatsIfDisturbed(turn, outcome, delay_ms)
-    const hasFailure = !isRepeated && (await this.#judge(turn, outcome, signal))
-    for (const file of hasFailure ? [] : [outcome.trace, outcome.log])
-      if (file !== undefined) rmSync(file, { force: true })
+    const isRepeated = !signal.aborted && this.#repeatsIfDisturbed(turn, outcome, delay_ms)
+    if (!isRepeated) await this.#judge(turn, outcome)
+    if (outcome.violations.length === 0) this.#removeFiles([outcome])
     this.#showProgress()
+  }
+
+  /** Keeps the trace and the log of a run only if a failure has them. */
+  #removeFiles(outcomes: ReadonlyArray<Outcome> = this.#traced): void {
+    const files = outcomes
+      .filter(({ trace }) => !this.#tally.evidence.has(trace))
+      .flatMap(({ log, trace }) => [trace, log])
+    for (const file of files) if (file !== undefined) rmSync(file, { force: true })
   }
 
   /** Rethrows an error that every run would have. */
@@ -169,6 +211,8 @@ export class SuiteCampaign {
   #repeatsIfDisturbed(turn: Turn, outcome: Outcome, delay_ms: number): boolean {
     if (this.#plan.cast.clock === "virtual") return false
     const { hasStalled, staleUntil_ms, started_ms = Infinity, violations } = outcome
+    // A program that has exited has shown its fault, however late it began.
+    if (!hasStalled && violations.some((broken) => isExit(broken) && this.#isCounted(broken))) return false
     const isLate = started_ms - start_ms > delay_ms + lateStart_max_ms
     const hasFailed = violations.some((broken) => this.#isCounted(broken))
     const mayHideWrongWrite = staleUntil_ms > start_ms + delay_ms && !hasFailed
@@ -187,60 +231,67 @@ export class SuiteCampaign {
     return kind === "crash" || (this.#plan.selected.has(id) && !this.#plan.optional.has(id))
   }
 
-  /** Returns true if a case has failed. */
-  async #judge(turn: Turn, outcome: Outcome, signal: AbortSignal): Promise<boolean> {
-    const counted = outcome.violations.filter((broken) => this.#isCounted(broken))
+  async #judge(turn: Turn, outcome: Outcome): Promise<void> {
+    const { attempt, cases } = turn
+    const isShared = cases.length > 1
+    const all = outcome.violations.filter((broken) => this.#isCounted(broken))
+    if (outcome.isInterrupted && (all.length === 0 || outcome.hasStalled)) return
+    // After an exit any case may miss its deadline, so only the exit is followed up.
+    const exit = isShared ? all.find(isExit) : undefined
+    const counted = exit === undefined ? all : [exit]
     // A missed deadline ends the run, even if the user has left its property out.
     const ending = outcome.violations.filter((broken) => broken.kind === "liveness" && !this.#isCounted(broken))
-    if (outcome.isInterrupted && (counted.length === 0 || outcome.hasStalled)) return false
-    const { again, results } = judgeRun(turn.cases, { ...outcome, violations: [...counted, ...ending] })
+    const { again, results } = judgeRun(cases, { ...outcome, violations: [...counted, ...ending] })
     this.#tally.addSuiteRun(outcome)
-    this.#runs.queue.push(...again.map((cases, index) => ({ cases, name: `${turn.name}.${index}`, repeats: 0 })))
     if (outcome.violations.length === 0) this.#passed.set(turn.name, outcome)
-    for (const broken of outcome.violations.filter(({ id }) => this.#plan.optional.has(id))) {
-      const owner = caseOf(broken, turn.cases) ?? turn.cases[0]!
-      if (this.#plan.selected.has(broken.id)) this.#tally.addCaseFailure(this.#originOf(owner), broken, outcome)
-    }
+    this.#noteOptional(turn, outcome)
+
     for (const [one, result] of results) {
-      const isLeftOut = result.status === "failed" && ending.includes(result.broken)
-      const reason = isLeftOut ? `it violates ${result.broken.id}, which is left out` : undefined
-      this.#results.set(one, reason === undefined ? result : skipped(reason, false))
-      if (result.status !== "failed" || isLeftOut) continue
-      // Late work and a wrong end state often follow from the first violation. Another wrong write has its own cause.
-      const writes = counted.filter((broken) => isWrongWrite(broken) && caseOf(broken, turn.cases) === one)
-      for (const [first, ...others] of groupBy([...new Set([result.broken, ...writes])], ({ id }) => id).values()) {
-        await this.#addFailure(one, first!, turn, outcome, signal)
-        for (const other of others) this.#tally.causes.add(other, `case ${one.id}`, this.#plan.cast.waived)
-      }
+      if (result.status !== "failed") this.#results.set(one, result)
+      else if (ending.includes(result.broken)) {
+        this.#results.set(one, skipped(`it violates ${result.broken.id}, which is left out`, false))
+      } else if (!isShared) await this.#failures.addOwn({ owner: one, attempt, outcome, violations: counted })
     }
-    return turn.cases.some((one) => results.has(one) && this.#results.get(one)?.status === "failed")
+    const sightings = (isShared ? counted : []).map((broken): Sighting => ({
+      cases,
+      attempt,
+      outcome,
+      broken,
+      owner: caseOf(broken, cases)
+    }))
+    for (const sighting of sightings) this.#failures.shared.add(sighting)
+    if (exit !== undefined) this.#failures.announce(cases, exit)
+
+    const suspects = cases.filter((one) => !this.#isolated.has(one) && sightings.some(({ owner }) => owner === one))
+    for (const one of suspects) this.#isolated.add(one)
+    const later = [...suspects.map((one) => [one]), ...again].map((some, index): Turn => ({
+      cases: some,
+      name: `${turn.name}.${index}`,
+      repeats: 0,
+      attempt
+    }))
+    // The runs that can name a failed case come first.
+    this.#runs.queue.unshift(...later.filter((next) => next.cases.length === 1 || exit !== undefined))
+    this.#runs.queue.push(...later.filter((next) => next.cases.length > 1 && exit === undefined))
   }
 
-  #originOf(one: Case): Parameters<Tally["addCaseFailure"]>[0] {
-    return { index: this.#plan.suite.cases.indexOf(one), origin: "suite", about: one.id }
+  #noteOptional({ cases }: Turn, outcome: Outcome): void {
+    for (const broken of outcome.violations.filter(({ id }) => this.#plan.optional.has(id))) {
+      const owner = caseOf(broken, cases) ?? cases[0]!
+      if (this.#plan.selected.has(broken.id))
+        this.#tally.addCaseFailure(this.#failures.originOf(owner), broken, outcome)
+    }
   }
 
-  /** On virtual time, the evidence of the first failure of a property is a run of its case alone. */
-  async #addFailure(one: Case, broken: Broken, turn: Turn, shared: Outcome, signal: AbortSignal): Promise<void> {
-    const { cast, flags } = this.#plan
-    const origin = this.#originOf(one)
-    const isShown = cast.olderCommand !== undefined || this.#tally.wouldShow(origin, broken)
-    const playsAlone = cast.clock === "virtual" && turn.cases.length > 1 && isShown
-    const alone = playsAlone
-      ? await this.#play(this.#taskOf({ ...turn, cases: [one] }), signal).catch(ignoreStall)
-      : undefined
-    const recurred = sameViolation(alone?.violations ?? [], broken)
-    const evidence = recurred === undefined ? shared : alone!
-    const violation = recurred ?? broken
-    const compared = await comparedWithOlder([violation], evidence.input, this.#plan, this.#play, this.#context.signal)
-    this.#tally.addCaseFailure(origin, violation, evidence, compared.get(violation))
-    if (!isAllowed(compared.get(violation), flags)) this.#announce(one, broken)
-  }
-
-  #announce(one: Case | undefined, broken: Broken): void {
-    if (one === undefined || this.#announced.has(one) || !this.#isCounted(broken)) return
-    this.#announced.add(one)
-    this.#context.say(`case ${one.id} violated ${broken.id}: ${one.name}`)
-    if (this.#plan.flags.failFast) this.#failedFast.abort()
+  /** The suite may have ended before it has played the first suspect alone. */
+  async #playFirstSuspect(): Promise<void> {
+    const [first] = this.#failures.shared.unexplained.flat()
+    if (first?.owner === undefined || this.#results.has(first.owner)) return
+    const signal = withTimeLimit(this.#context.signal, this.#plan.flags.shrinkSeconds * 1_000)
+    if (signal.aborted) return
+    await this.#playTurn({ cases: [first.owner], name: "alone", repeats: 0, attempt: first.attempt }, signal)
+    if (!this.#failures.failed.has(first.owner)) return
+    // The check has its failure. The cases that have not passed alone stay skipped, and start no search.
+    this.#failures.shared.forget(({ owner }) => owner !== undefined && !this.#results.has(owner))
   }
 }

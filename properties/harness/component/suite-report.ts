@@ -17,6 +17,10 @@ export interface CaseRow extends Pick<Case, "group" | "id" | "name"> {
   readonly message?: string
   /** For a skipped case. */
   readonly reason?: string
+  /** True if the command line has left the case out, so that it is none of the planned ones. */
+  readonly isLeftOut?: true
+  /** For a case that passes alone: the property that it violated in a cluster with other cases. */
+  readonly sharedViolation?: string
 }
 
 const listedCases_max = 12
@@ -27,11 +31,15 @@ const rowOf = ({ component, group, id, name }: Case, result: CaseResult): CaseRo
   return result.status === "skipped" ? { ...row, reason: result.reason } : row
 }
 
-export const caseRows = ({ leftOut }: SuiteChoice, { results }: SuiteOutcome): ReadonlyArray<CaseRow> => [
-  ...Array.from(results, ([one, result]) => rowOf(one, result)),
-  ...Array.from(leftOut, ([one, flag]) =>
-    rowOf(one, { status: "skipped", reason: `left out by ${flag}`, isOpen: false })
-  )
+export const caseRows = ({ leftOut }: SuiteChoice, { blamed, results }: SuiteOutcome): ReadonlyArray<CaseRow> => [
+  ...Array.from(results, ([one, result]): CaseRow => {
+    const sharedViolation = result.status === "passed" ? blamed.get(one) : undefined
+    return { ...rowOf(one, result), ...(sharedViolation !== undefined && { sharedViolation }) }
+  }),
+  ...Array.from(leftOut, ([one, flag]): CaseRow => ({
+    ...rowOf(one, { status: "skipped", reason: `left out by ${flag}`, isOpen: false }),
+    isLeftOut: true
+  }))
 ]
 
 const withStatus = (rows: ReadonlyArray<CaseRow>, wanted: CaseRow["status"]): ReadonlyArray<CaseRow> =>
@@ -57,10 +65,26 @@ const shortList = (rows: ReadonlyArray<CaseRow>): ReadonlyArray<string> => {
   ]
 }
 
+/** "90 of 96 cases passed; 4 failed, 2 skipped". */
+export const suiteScore = (rows: ReadonlyArray<CaseRow>): string => {
+  const planned = rows.filter(({ isLeftOut }) => isLeftOut !== true)
+  const amounts = {
+    failed: withStatus(planned, "failed").length,
+    skipped: withStatus(planned, "skipped").length,
+    "passed alone but failed beside other cases": rows.filter((row) => row.sharedViolation !== undefined).length,
+    "more left out by flags": rows.length - planned.length
+  }
+  const others = Object.entries(amounts).flatMap(([text, amount]) => (amount === 0 ? [] : `${count(amount)} ${text}`))
+  const passed = `${count(withStatus(planned, "passed").length)} of ${plural(planned.length, "case")} passed`
+  return others.length === 0 ? passed : `${passed}; ${others.join(", ")}`
+}
+
+export const suiteOpening = (rows: ReadonlyArray<CaseRow>): ReadonlyArray<Fact> =>
+  rows.length === 0 ? [] : [["Cases", suiteScore(rows)]]
+
 export const suiteFacts = (rows: ReadonlyArray<CaseRow>, wall_ms: number, isVerbose: boolean): ReadonlyArray<Fact> => {
   if (rows.length === 0) return []
-  const summary = `${plural(rows.length, "case")} in ${duration(wall_ms)}: ${statusCounts(rows)}`
-  return [["Suite", summary, ...(isVerbose ? rows.map(lineOf) : shortList(rows))]]
+  return [["Suite", `took ${duration(wall_ms)}`, ...(isVerbose ? rows.map(lineOf) : shortList(rows))]]
 }
 
 /** What stands beside "held". Undefined if no case was skipped. */
@@ -71,7 +95,7 @@ export const skippedRemark = (rows: ReadonlyArray<CaseRow>, groups: ReadonlyArra
   return `the suite skipped ${count(length)} of its ${plural(rows.length, "case")}${among}`
 }
 
-/** The cases that were played and decided nothing, by their reason. */
+/** The planned cases that decided nothing, by their reason. */
 export const suiteUndecided = ({ results }: SuiteOutcome): ReadonlyArray<string> => {
   const open = [...results].flatMap(([{ id }, result]) =>
     result.status === "skipped" && result.isOpen ? [{ id, reason: result.reason }] : []

@@ -13,6 +13,7 @@ import type { Origin } from "#properties/harness/component/inputs.ts"
 import type { Outcome } from "#properties/harness/component/player.ts"
 import type { Claim } from "#properties/harness/engine/report/report.ts"
 import { CauseCounts } from "#properties/harness/component/cause-counts.ts"
+import type { Together } from "#properties/harness/component/shared-violations.ts"
 
 /** Where a run's input came from. */
 export interface RunOrigin {
@@ -21,6 +22,8 @@ export interface RunOrigin {
   readonly origin: Origin | "file" | "suite"
   /** The focus area, the name of the corpus entry or variation, the file, or the id of the case. */
   readonly about: string
+  /** For a violation that needs several cases, or a race. It is a failure of its own, beside that of single cases. */
+  readonly together?: Together | undefined
 }
 
 const unrecorded = ["cases", "charts", "input", "milestones", "progress", "reached", "replacedCases"] as const
@@ -48,9 +51,13 @@ type Example = Pick<Failure, "broken" | "comparison" | "input" | "run">
 
 const rankOf = ({ comparison = "new" }: Example): number => comparisons.indexOf(comparison)
 
-/** The cases of the suite come before the runs. */
+export const isTogether = ({ together }: RunOrigin): boolean => together !== undefined
+
+/** Single cases come first, then sets of cases, and then the runs. */
 const byOrder = (a: RunOrigin, b: RunOrigin): number =>
-  Number(b.origin === "suite") - Number(a.origin === "suite") || a.index - b.index
+  Number(b.origin === "suite") - Number(a.origin === "suite") ||
+  Number(isTogether(a)) - Number(isTogether(b)) ||
+  a.index - b.index
 
 const isBetter = (example: Example, than: Example): boolean =>
   (rankOf(example) - rankOf(than) || byOrder(example.run, than.run)) < 0
@@ -67,6 +74,8 @@ export class Tally {
   /** The indexes of the blocks that ran. */
   readonly blocks = new Set<number>()
   readonly suiteRuns: Array<RunRecord> = []
+  /** The traces of the failed cases. */
+  readonly evidence = new Set<string | undefined>()
   readonly #code: Code | undefined
   readonly #runs: Array<RunRecord> = []
   readonly #charts = new Map<string, Claim>()
@@ -93,6 +102,11 @@ export class Tally {
     return [...this.#failures.values()].toSorted((a, b) => byOrder(a.run, b.run) || a.broken.at_ms - b.broken.at_ms)
   }
 
+  /** The ids of the properties that clusters with several cases have violated. One failure stands for all. */
+  get sharedProperties(): ReadonlyArray<string> {
+    return this.failures.flatMap(({ run }) => run.together?.properties ?? [])
+  }
+
   /** Returns the violations that no earlier run had, or had only as the older version does. */
   add(origin: RunOrigin, outcome: Outcome, compared: ReadonlyMap<Broken, Comparison>): ReadonlyArray<Example> {
     const run = this.#recordOf(origin, outcome)
@@ -110,13 +124,8 @@ export class Tally {
   }
 
   addCaseFailure(origin: RunOrigin, broken: Broken, outcome: Outcome, comparison?: Comparison): void {
+    this.evidence.add(outcome.trace)
     this.#addViolation({ broken, input: outcome.input, run: this.#recordOf(origin, outcome), comparison })
-  }
-
-  /** True if such a violation would be the one that the report shows for its property. */
-  wouldShow(origin: RunOrigin, { id }: Broken): boolean {
-    const known = this.#failures.get(id)
-    return known === undefined || byOrder(origin, known.run) < 0
   }
 
   #recordOf(origin: RunOrigin, outcome: Outcome): RunRecord {
@@ -139,13 +148,15 @@ export class Tally {
 
   /** Returns true if it is news. */
   #addViolation(example: Example): boolean {
-    const known = this.#failures.get(example.broken.id)
+    const key = `${example.broken.id} ${isTogether(example.run)}`
+    const known = this.#failures.get(key)
     const best = known === undefined || isBetter(example, known) ? example : known
     const { about, index, origin } = example.run
-    this.causes.add(example.broken, origin === "suite" ? `case ${about}` : `run ${index}`, example.input?.waived)
+    const place = origin === "suite" ? `case ${about}` : `run ${index}`
+    if (!isTogether(example.run)) this.causes.add(example.broken, place, example.input?.waived)
     const indexes = [...(known?.indexes ?? []), ...(origin === "suite" ? [] : [index])].toSorted((a, b) => a - b)
     const existing = (known?.existing ?? 0) + Number(example.comparison === "existing")
-    this.#failures.set(example.broken.id, { ...best, count: (known?.count ?? 0) + 1, indexes, existing })
+    this.#failures.set(key, { ...best, count: (known?.count ?? 0) + 1, indexes, existing })
     return known === undefined || rankOf(example) < rankOf(known)
   }
 }

@@ -22,11 +22,16 @@ export interface AdapterFlags {
 export const usesAdapter = ({ command: [first], go }: AdapterFlags): boolean =>
   go === undefined && (first === undefined || first.startsWith("-"))
 
-/** A single controller is the controller manager with only that controller. */
+/** True for one or several of the controllers that kube-controller-manager runs by default. */
+const namesControllers = (component: Replaceable): boolean =>
+  component.split(",").every((name) => partsOf("controller-manager").includes(name))
+
+/** Some controllers are the controller manager with only those. */
 export const adapterFor = (component: Replaceable): Adapter | undefined => {
-  if (!partsOf("controller-manager").includes(component)) return adapters[component]
+  if (!namesControllers(component)) return adapters[component]
   const manager = adapters["controller-manager"]!
-  return { ...manager, arguments: [...manager.arguments, `--controllers=${counterparts[component] ?? component}`] }
+  const controllers = partsOf(component).map((name) => counterparts[name as Replaceable] ?? name)
+  return { ...manager, arguments: [...manager.arguments, `--controllers=${controllers.join(",")}`] }
 }
 
 export type Progress = (done: number, text: string) => void

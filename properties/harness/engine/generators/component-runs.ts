@@ -37,7 +37,9 @@ const areasByComponent: Readonly<Partial<Record<Replaceable, ReadonlyArray<Focus
 
 /** The runs take these in turn. */
 export const areasOf = (replaced: Replaced): ReadonlyArray<FocusArea> =>
-  componentsIn(replaced).flatMap((component) => areasByComponent[component] ?? focusAreaNames)
+  componentsIn(replaced)
+    .flatMap((component) => component.split(",") as ReadonlyArray<Replaceable>)
+    .flatMap((component) => areasByComponent[component] ?? focusAreaNames)
 
 /** Only these components work for the cloud, so only their runs of the whole cluster have one. */
 export const usesCloud = (replaced: Replaced): boolean =>

@@ -14,7 +14,7 @@ import { groupOptions, Taint } from "#model/events/node-template.ts"
 import { Operation } from "#model/events/operations.ts"
 import { OperatorEvent } from "#model/events/operator.ts"
 import {
-  allReplaced, componentsIn, isNodeAgent, type Relay, relayMachine, relayOf, relays, type Replaceable, replacedValues
+  allReplaced, componentsIn, isNodeAgent, type Relay, relayMachine, relayOf, relays, type Replaceable, Replaced
 } from "#model/events/replaceable.ts"
 import { optionalComponents, rigs } from "#model/events/run.ts"
 import { Script } from "#model/events/steps.ts"
@@ -103,7 +103,7 @@ export const Topology = Schema.Struct({
   /** If present, the controller managers start only these controllers, as with --controllers=NAME,NAME. */
   controllers: Schema.optionalKey(Schema.Array(Schema.String)),
   /** The component whose place an external process takes. `schedulers` or `controllers` must leave it out. */
-  replaced: Schema.optionalKey(Schema.Literals(replacedValues)),
+  replaced: Schema.optionalKey(Replaced),
   /** The Kubernetes release of that process, such as "1.34", if it is known. */
   release: Schema.optionalKey(Schema.String),
   /**

@@ -172,6 +172,8 @@ export interface Report {
   readonly unmodelled?: ReadonlyArray<Reason>
   /** The parts of the input that had no effect on the verdict. */
   readonly notChecked?: ReadonlyArray<string>
+  /** The first rows of the summary. The terminal shows them above the findings. */
+  readonly opening?: ReadonlyArray<Fact>
   /** The rows of the summary. */
   readonly facts: ReadonlyArray<Fact>
   readonly statistics: Statistics

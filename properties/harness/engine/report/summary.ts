@@ -115,6 +115,7 @@ export const summaryRows = (
   const waived = findings.filter(({ waiver }) => waiver !== undefined)
   const reasons = reasonsOf(conclusion).filter((reason) => reason !== conclusion.sentence)
   return [
+    ...(report.opening ?? []),
     ...facts,
     ...listed("Checked", checkedLines(report, isVerbose)),
     ...listed("Not checked", [

@@ -41,6 +41,8 @@ export const textOf = (
   const { conclusion, report } = concluded
   const violations = shownViolations(report, isVerbose)
   const sections: Array<string> = []
+  const opening = violations.length === 0 ? [] : (report.opening ?? [])
+  if (opening.length > 0) sections.push(opening.map((fact) => row(...fact)).join("\n"))
   for (const findings of groupBy(violations, ({ property }) => property).values()) {
     const texts = findings.map((finding, i) =>
       findingText(i === 0 ? finding : { ...finding, invariants: [] }, isVerbose)
@@ -48,7 +50,7 @@ export const textOf = (
     sections.push(limited(texts, findingsOfProperty_max, isVerbose).join("\n\n"))
   }
   if (report.resilience !== undefined) sections.push(resilienceText(report.resilience, isVerbose))
-  const rows = [...summaryRows(concluded, isVerbose), ...optionalRow("Index", index)]
+  const rows = [...summaryRows(concluded, isVerbose).slice(opening.length), ...optionalRow("Index", index)]
   sections.push(rows.map((fact) => row(...fact)).join("\n"), verdictLine(conclusion.verdict, conclusion.sentence))
   return sections.join("\n\n")
 }

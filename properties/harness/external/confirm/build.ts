@@ -41,7 +41,7 @@ export const buildKubernetes = (
     yield* requireIsolation("kubelet")
     const { label, path } = yield* adapterPackage(apiServerAdapter, {})
     const directory = yield* directoryFor(path)
-    const all = [apiServerAdapter, ...Object.values(adapters)]
+    const all = [apiServerAdapter, ...Object.values(adapters).filter((adapter) => adapter !== undefined)]
     for (const [index, adapter] of all.entries()) {
       const kept = join(directory, adapter.directory)
       if (existsSync(kept)) continue

@@ -40,7 +40,7 @@ const controllerManagerFlags = (topology: Topology, leftOut: ReadonlyArray<strin
 const electionFlags = (isOn = true): ReadonlyArray<string> => (isOn ? [] : ["--leader-elect=false"])
 
 const isOfControllerManager = (component: Replaceable): boolean =>
-  component === "controller-manager" || partsOf("controller-manager").includes(component)
+  component === "controller-manager" || partsOf("controller-manager").includes(component.split(",")[0]!)
 
 export const commandsFor = ({ commands: given = {}, directory }: Kubernetes, topology: Topology): Commands => {
   const controllers = (Object.keys(given) as ReadonlyArray<Replaceable>).find(isOfControllerManager)

@@ -11,11 +11,13 @@ import { noWatch } from "#properties/harness/engine/check/external-process.ts"
 import { externalStart_ms } from "#properties/framework/history/bounds.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { BlockReader } from "#properties/harness/external/server/block-reader.ts"
-import { beginsPanic } from "#properties/harness/external/server/log-excerpt.ts"
+import { beginsPanic, causeOfExit } from "#properties/harness/external/server/log-excerpt.ts"
 import { Supervisor, type SupervisorOptions } from "#properties/harness/external/server/supervisor.ts"
 import { concernsControl } from "#properties/framework/faults.ts"
 import type { Backend } from "#impl/http/backend.ts"
 import { CpuWaits, waitsOf } from "#properties/harness/external/server/cpu-waits.ts"
+import { namesCluster } from "#properties/harness/external/server/placeholders.ts"
+import { refusalText, Responses } from "#properties/harness/external/server/responses.ts"
 
 const restartDelay_ms = 1_000 // ASSUMED
 const stopped = "SIGSTOP"
@@ -65,6 +67,7 @@ export class ComponentProcess {
   /** Takes this process's requests. */
   readonly backend: Backend
   requests = 0
+  readonly responses = new Responses()
   readonly blocks = new BlockReader()
   readonly cpuWaits = new CpuWaits()
   readonly #state: RelayState
@@ -86,6 +89,7 @@ export class ComponentProcess {
     this.#options = options
     this.backend = {
       ...cluster.readingBackend,
+      onResponse: (response) => this.responses.add(response),
       send: (userAgent, request, onMail) => {
         this.requests++
         return cluster.send(options.userAgent ?? userAgent, request, onMail, relay)
@@ -145,9 +149,11 @@ export class ComponentProcess {
   #failureOf(what: string): BadInput {
     const { command } = this.#options
     const log = this.#supervisor.lastLines.map((line) => `\n  ${line.slice(0, 300)}`).join("")
-    const namesKubeconfig = command.some((word) => word.includes("{kubeconfig}"))
-    const hint = namesKubeconfig ? "" : "; if it ignores KUBECONFIG, pass it {kubeconfig} as an argument"
-    return new BadInput({ message: `${command[0]} ${what}${hint}${log && `\nIts last output:${log}`}` })
+    const remedy = "; if it ignores KUBECONFIG, pass it {kubeconfig} as an argument, or {server}, {token} and {ca}"
+    const hint = namesCluster(command) ? "" : remedy
+    const [refused] = this.responses.counts.refusals
+    const cause = refused === undefined ? hint : `; the server refused ${refusalText(refused)}`
+    return new BadInput({ message: `${command[0]} ${what}${cause}${log && `\nIts last output:${log}`}` })
   }
 
   async #start(): Promise<void> {
@@ -183,7 +189,7 @@ export class ComponentProcess {
     this.#startAt_ms = cluster.elapsed_ms + restartDelay_ms
     if (this.requests === 0) this.#failure = this.#failureOf(`exited ${how} before its first request`)
     else if (this.#panic !== undefined || !this.#state.mayExit) {
-      const cause = this.#panic ?? this.#supervisor.lastLines.at(-1) ?? "no output"
+      const cause = this.#panic ?? causeOfExit(this.#supervisor.lastLines)
       // The conformance report quotes this, and must have no path of the machine.
       const message = `${basename(command[0]!)} exited ${how}: ${cause}`
       cluster.note({ type: "operator.violated", id: "operator.keeps-running", message, relay: this.#state.relay })

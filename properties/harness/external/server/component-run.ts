@@ -24,6 +24,7 @@ import {
 } from "#properties/harness/external/server/real-components.ts"
 import type { SessionFiles } from "#properties/harness/external/server/session-files.ts"
 import { sampleEvery_ms } from "#properties/harness/external/server/cpu-waits.ts"
+import type { ResponseCounts } from "#properties/harness/external/server/responses.ts"
 
 export interface ComponentOptions extends Commands, Pick<StartOptions, "onOutput"> {
   /** On virtual time, how long a process may compute or block at a stretch. */
@@ -46,6 +47,8 @@ export interface Played extends Finished {
   /** The caller writes the trace's header. */
   readonly files: SessionFiles | undefined
   readonly requests: number
+  /** Of each process that is a client of the API server. */
+  readonly responses?: ReadonlyArray<ResponseCounts>
   /** In real time: see `CpuWaits`. */
   readonly starved_ms?: ReadonlyArray<number>
   /** For each command, when it first ran its blocks. */
@@ -144,6 +147,7 @@ export const componentRun = (given: RunInput, options: ComponentOptions): Effect
       ...finished,
       files,
       starved_ms,
+      responses: clients.map(({ responses }) => responses.counts),
       requests: cluster.requests,
       readings: processes.map(({ blocks }) => blocks.readings)
     }

@@ -6,6 +6,12 @@ const panicLines_max = 16
 /** The first line with which Go's runtime ends a process. */
 export const beginsPanic = (line: string): boolean => /^(panic|fatal error): /.test(line)
 
+/** The message of a Rust panic is on the line after its place, and a hint follows it. */
+export const causeOfExit = (lastLines: ReadonlyArray<string>): string => {
+  const panic = lastLines.findLastIndex((line) => /^thread '.*panicked at /.test(line))
+  return panic >= 0 ? lastLines.slice(panic, panic + 2).join(" ") : (lastLines.at(-1) ?? "no output")
+}
+
 /** Keeps the last lines. Of a Go panic it keeps the first, which have the message and the place. */
 export class LogExcerpt {
   lines: Array<string> = []

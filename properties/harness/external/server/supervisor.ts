@@ -10,6 +10,7 @@ import type { LiveCluster } from "#properties/harness/external/server/live-clust
 import { LogExcerpt } from "#properties/harness/external/server/log-excerpt.ts"
 import type { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
+import { withCluster } from "#properties/harness/external/server/placeholders.ts"
 
 /** How a process is started. */
 export interface Invocation {
@@ -30,7 +31,7 @@ export interface SupervisorOptions {
   readonly isPeer?: boolean | undefined
   /** Names the process in the trace's events. */
   readonly relay?: Relay
-  /** "{kubeconfig}" in an argument stands for that path, for a program that ignores KUBECONFIG. */
+  /** It may have the placeholders of `withCluster`, for a program that ignores KUBECONFIG. */
   readonly command: ReadonlyArray<string>
   readonly kubeconfig: string
   /** Replaces `command` and `kubeconfig`, and is called for each start. */
@@ -126,7 +127,7 @@ export class Supervisor {
     const { cluster, backend = cluster, isPeer = false, network } = this.#options
     const invocation: Invocation = this.#options.invocation?.() ?? this.#options
     const { kubeconfig, variables = {} } = invocation
-    const command = invocation.command.map((word) => word.replaceAll("{kubeconfig}", kubeconfig))
+    const command = withCluster(invocation.command, kubeconfig)
     if (cluster.host === undefined) {
       return childProcess({
         command,

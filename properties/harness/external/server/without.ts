@@ -3,6 +3,7 @@ import { specifiedName } from "#model/controllers/names.ts"
 import {
   bothReplaced,
   componentsIn,
+  type ControllerList,
   isNodeAgent,
   partsOf,
   replaceable,
@@ -16,14 +17,31 @@ import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 
 const shortName = (name: string): string => name.replace(/^kube-|-controller$/g, "")
 
-/** Takes Kubernetes' name of a component, or the specification's. Throws BadInput. */
+/** The result is the same for every order of the names. Throws BadInput. */
+const controllersNamed = (list: string): Replaced => {
+  const names = list.split(",")
+  const unknown = names.find((name) => !replaceableControllers.some((controller) => isNameOf(controller, name)))
+  if (unknown !== undefined) {
+    const known = replaceableControllers.map(specifiedName).toSorted().join(", ")
+    throw new BadInput({
+      message: `--without ${list}: "${unknown}" is no controller; a list is ${bothReplaced}, or has some of ${known}`
+    })
+  }
+  const chosen = replaceableControllers.filter((controller) => names.some((name) => isNameOf(controller, name)))
+  return chosen.join(",") as ControllerList
+}
+
+/** Takes Kubernetes' names of components, or the specification's. Throws BadInput. */
 export const componentNamed = (name: string): Replaced => {
   const short = name.split(",").map(shortName).join(",")
   if (short === bothReplaced) return bothReplaced
+  if (name.includes(",")) return controllersNamed(name)
   const found = replaceable.find((component) => isNameOf(component, name))
   if (found !== undefined) return found
   const names = replaceable.map(specifiedName).join(", ")
-  throw new BadInput({ message: `--without ${name}: expected one of ${names}; or ${bothReplaced} for both` })
+  throw new BadInput({
+    message: `--without ${name}: expected one of ${names}; a list of controllers; or ${bothReplaced}`
+  })
 }
 
 /** The scheduler and the controllers that are left out. */

@@ -1,0 +1,108 @@
+/** Searches for the fewest cases that show a violation in one cluster, and measures how often they show it. */
+import type { Outcome } from "#properties/harness/component/player.ts"
+import { SideBySide } from "#properties/harness/component/side-by-side.ts"
+import type { Broken } from "#properties/harness/engine/check/violation.ts"
+import { withTimeLimit } from "#properties/harness/engine/processes/signals.ts"
+import type { Case } from "#properties/harness/engine/suite/case.ts"
+
+type Cases = ReadonlyArray<Case>
+
+/** A violation in a run of these cases. */
+export interface Sighting {
+  readonly cases: Cases
+  /** The number of the try, from which the run's seed follows. */
+  readonly attempt: number
+  readonly broken: Broken
+  readonly outcome: Outcome
+  /** The case whose objects the violation names. */
+  readonly owner: Case | undefined
+}
+
+export interface Search {
+  /** "void" stands for a run that says nothing, because it was stopped or the host stalled. */
+  readonly play: (cases: Cases, attempt: number, signal: AbortSignal) => Promise<Sighting | "held" | "void">
+  readonly isRealTime: boolean
+  readonly width: number
+  /** The search may take this long, and so may the measurement after it. */
+  readonly budget_ms: number
+  readonly signal: AbortSignal
+}
+
+export interface SmallestSet {
+  readonly sighting: Sighting
+  /** False if the time ended before every smaller candidate had been played. */
+  readonly isMinimal: boolean
+  /** Absent on virtual time, where a run repeats exactly. */
+  readonly recurrence?: { readonly tries: number; readonly violations: number }
+}
+
+/** ASSUMED: a set that shows a race only once in so many tries would make a command that seldom reproduces it. */
+const realTime = { tries: 4, needed: 2, measured: 12 }
+
+const chunksOf = (cases: Cases, count: number): ReadonlyArray<Cases> =>
+  Array.from({ length: count }, (_, index) =>
+    cases.slice(Math.floor((index * cases.length) / count), Math.floor(((index + 1) * cases.length) / count))
+  )
+
+/**
+ * The subsets of delta debugging: halves first, because a race is rare in a small set, and then finer ones. Each keeps
+ * the owner, and the order of the cases.
+ */
+const candidatesIn = ({ cases, owner }: Sighting): ReadonlyArray<Cases> => {
+  const others = cases.filter((one) => one !== owner)
+  const subsets: Array<Cases> = []
+  for (let count = 2; count < 2 * others.length; count *= 2) {
+    const chunks = chunksOf(others, Math.min(count, others.length))
+    subsets.push(...chunks, ...chunks.map((chunk) => others.filter((one) => !chunk.includes(one))))
+  }
+  const candidates = [...subsets, []]
+    .map((subset: Cases) => cases.filter((one) => one === owner || subset.includes(one)))
+    .filter(({ length }) => length > 0 && length < cases.length)
+  return [...new Map(candidates.map((candidate) => [candidate.map(({ id }) => id).join(), candidate])).values()]
+}
+
+/** The first candidate that shows the violation often enough. On virtual time that does not depend on the width. */
+const firstShowing = async (from: Sighting, search: Search, stop: AbortSignal): Promise<Sighting | undefined> => {
+  const { isRealTime, play, width } = search
+  const attempts = isRealTime ? Array.from({ length: realTime.tries }, (_, attempt) => attempt) : [from.attempt]
+  const tries = candidatesIn(from).flatMap((cases) => attempts.map((attempt) => ({ cases, attempt })))
+  const sightings: Array<Sighting> = []
+  const found = new AbortController()
+  const playTry = async ({ attempt, cases }: (typeof tries)[number], signal: AbortSignal): Promise<void> => {
+    const result = await play(cases, attempt, signal)
+    if (typeof result === "string" || found.signal.aborted) return
+    sightings.push(result)
+    const shown = sightings.filter((sighting) => sighting.cases === cases).length
+    if (shown >= (isRealTime ? realTime.needed : 1)) found.abort()
+  }
+  await new SideBySide(tries, isRealTime ? width : 1, isRealTime).run(playTry, AbortSignal.any([stop, found.signal]))
+  return found.signal.aborted ? sightings.at(-1) : undefined
+}
+
+const measured = async (
+  { cases }: Sighting,
+  { budget_ms, play, signal, width }: Search
+): Promise<NonNullable<SmallestSet["recurrence"]>> => {
+  const recurrence = { tries: 0, violations: 0 }
+  const playTry = async (attempt: number, stop: AbortSignal): Promise<void> => {
+    const result = await play(cases, attempt, stop)
+    if (result !== "void") recurrence.tries++
+    if (typeof result !== "string") recurrence.violations++
+  }
+  const attempts = Array.from({ length: realTime.measured }, (_, attempt) => attempt)
+  await new SideBySide(attempts, width, true).run(playTry, withTimeLimit(signal, budget_ms))
+  return recurrence
+}
+
+export const smallestSet = async (first: Sighting, search: Search): Promise<SmallestSet> => {
+  const stop = withTimeLimit(search.signal, search.budget_ms)
+  let sighting = first
+  let isMinimal = false
+  while (!isMinimal && !stop.aborted) {
+    const smaller = await firstShowing(sighting, search, stop)
+    sighting = smaller ?? sighting
+    isMinimal = sighting.cases.length === 1 || (smaller === undefined && !stop.aborted)
+  }
+  if (!search.isRealTime) return { sighting, isMinimal }
+  return { sighting, isMinimal, recurrence: await measured(sighting, search) }
+}
