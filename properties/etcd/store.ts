@@ -22,6 +22,7 @@ export const requirements: ReadonlyArray<Requirement> = [
   reads.readMatchesRevision,
   reads.listOrdered,
   reads.listCounted,
+  reads.listContinued,
   keysLinearizable,
   watches.watchOrdered,
   watches.watchComplete,
@@ -29,6 +30,7 @@ export const requirements: ReadonlyArray<Requirement> = [
   watches.progressOrdered,
   watches.compactionReported,
   writes.claimCounted,
+  writes.claimReadable,
   ...liveness,
   ...etcdProfile.requirements
 ]

@@ -1,14 +1,21 @@
 /** A small store with etcd's API, for tests: `node small-store.ts PORT DIRECTORY [BUG...]`. */
+import { appendFileSync } from "node:fs"
 import { createServer, type ServerHttp2Stream } from "node:http2"
 import { join } from "node:path"
 import { methodOf } from "#properties/harness/external/real-etcd/api.ts"
 import { contains, Data, type KeyRange, type Version } from "#properties/testing/small-store/data.ts"
+import { formOf } from "#properties/testing/small-store/request-forms.ts"
 
 const [port, directory, ...bugs] = process.argv.slice(2)
 const has = (bug: string): boolean => bugs.includes(bug)
+const optionOf = (name: string): string | undefined => bugs.find((bug) => bug.startsWith(`${name}=`))?.split("=")[1]
 
+const claimKey = "compact_rev_key"
 const data = new Data(join(directory!, "versions"))
-const watchers = new Set<(version: Version) => void>()
+const watchers = new Map<number, (version: Version) => void>()
+/** By the id of a lease: the versions that were written with it. */
+const leases: Array<Array<Version>> = [[]]
+let watches = 0
 let compacted = 0
 
 if (has("cannot-recover") && data.versions.length > 0) throw new Error("the data is damaged")
@@ -19,14 +26,15 @@ type Send = (response: object) => void
 interface Txn {
   readonly compare: readonly [{ key: string; modIs?: number; versionIs?: number }]
   readonly success: readonly [{ put?: { value: string; lease: number } }]
+  readonly failure: ReadonlyArray<object>
 }
 
-const commit = (key: string, value?: string): Version => {
-  const keepsRevision = has("reuses-revision") && data.versions.length === 3
+const commit = (key: string, value?: string, sharesRevision = false): Version => {
+  const keepsRevision = sharesRevision || (has("reuses-revision") && data.versions.length === 3)
   const step = has("skips-revisions") ? 2 : 1
   const version = data.add(key, value, keepsRevision ? data.revision : data.revision + step)
   if (!has("forgets-deletions") || value !== undefined) data.save(version)
-  for (const notify of watchers) notify(version)
+  for (const notify of watchers.values()) notify(version)
   return version
 }
 
@@ -37,11 +45,13 @@ const range = (request: KeyRange & { limit: number; revision: number }, send: Se
   const current = has("stale-lists") && rangeEnd ? data.revision - 1 : data.revision
   const all = isCompacted ? [] : data.list(request, has("ignores-revision") ? current : request.revision || current)
   if (!has("unsorted")) all.sort((a, b) => (a.key < b.key ? -1 : 1))
-  const kvs = all.slice(0, limit || undefined)
-  send({ header: { revision: current }, kvs, count: has("counts-page") ? kvs.length : all.length })
+  const kvs = has("hides-claim") && request.key === claimKey ? [] : all.slice(0, limit || undefined)
+  const more = limit > 0 && all.length > limit
+  send({ header: { revision: current }, kvs, more, count: has("counts-page") ? kvs.length : all.length })
 }
 
-const txn = ({ compare: [{ key, modIs, versionIs }], success: [{ put }] }: Txn, send: Send): void => {
+const txn = ({ compare: [{ key, modIs, versionIs }], success: [{ put }], failure }: Txn, send: Send): void => {
+  if (has("no-create-on-update") && modIs === 0 && failure.length > 0) throw new Error("unsupported transaction")
   if (has("small-values") && (put?.value.length ?? 0) > 65_535) throw new Error("the value is too long")
   const [found] = data.list({ key })
   if (has("deletes-twice") && !put && !found) return send({ succeeded: true })
@@ -51,17 +61,40 @@ const txn = ({ compare: [{ key, modIs, versionIs }], success: [{ put }] }: Txn, 
     return send(has("conflict-without-header") ? { results, header: null } : { results })
   }
   const written = commit(key, put?.value)
-  const expire = (): unknown => data.list({ key })[0] === written && commit(key)
-  if (put?.lease && !has("ignores-leases")) setTimeout(expire, put.lease * 1_000)
+  if (put?.lease) leases[put.lease]!.push(written)
   send({ succeeded: true })
 }
 
-const watch = ({ create }: { create?: KeyRange & { startRevision: number } }, send: Send): void => {
+/** As in etcd, the keys of a lease are deleted at one revision. */
+const grant = ({ ttl }: { ttl: number }, send: Send): void => {
+  const versions: Array<Version> = []
+  const expire = (): void => {
+    const current = versions.filter((version) => data.list(version)[0] === version)
+    const expiring = has("one-key-per-lease") ? current.slice(-1) : current
+    for (const [index, { key }] of expiring.entries()) commit(key, undefined, index > 0)
+  }
+  if (!has("ignores-leases")) setTimeout(expire, ttl * 1_000)
+  send({ id: leases.push(versions) - 1 })
+}
+
+interface WatchRequest {
+  readonly create?: KeyRange & { startRevision: number }
+  readonly cancel?: { id: number }
+}
+
+const watch = ({ cancel, create }: WatchRequest, sendToStream: Send): void => {
+  if (cancel !== undefined) {
+    if (has("cancels-all")) watchers.clear()
+    watchers.delete(cancel.id)
+    return sendToStream({ id: cancel.id, canceled: true })
+  }
   if (create === undefined) {
-    if (has("old-progress")) send({ id: -1, header: { revision: 1 } })
-    if (!has("no-progress")) send({ id: -1 })
+    if (has("old-progress")) sendToStream({ id: -1, header: { revision: 1 } })
+    if (!has("no-progress")) sendToStream({ id: -1 })
     return
   }
+  const id = ++watches
+  const send: Send = (response) => sendToStream({ id, ...response })
   send({ created: true })
   if (create.startRevision < compacted) return send({ canceled: true, compactRevision: compacted })
   const notify = (kv: Version): void => {
@@ -73,7 +106,7 @@ const watch = ({ create }: { create?: KeyRange & { startRevision: number } }, se
     send({ events: has("repeats-events") ? [event, event] : [event] })
   }
   data.versions.forEach(notify)
-  watchers.add(notify)
+  watchers.set(id, notify)
 }
 
 const handlers = {
@@ -84,17 +117,32 @@ const handlers = {
     compacted = Math.max(compacted, revision)
     send({})
   },
-  grant: ({ ttl }: { ttl: number }, send: Send): void => send({ id: ttl }),
+  grant,
   status: (_: object, send: Send): void => send({ version: has("old-version") ? "3.5.12" : "3.6.0" })
 }
 
+/** A copy without the field at this path. */
+const without = (value: unknown, [name, ...rest]: ReadonlyArray<string>): unknown => {
+  if (Array.isArray(value)) return value.map((item) => without(item, [name!, ...rest]))
+  if (typeof value !== "object" || value === null) return value
+  const { [name!]: inner, ...others } = value as Record<string, unknown>
+  return rest.length === 0 ? others : { ...others, [name!]: without(inner, rest) }
+}
+
+/** The bug "omits=range.kvs.key" leaves that field out of every response. */
+const [omittingMethod, ...omittedPath] = optionOf("omits")?.split(".") ?? []
+/** "forms=FILE" is no bug: the store appends the form of each request to that file. */
+const formsFile = optionOf("forms")
+
 const serve = (stream: ServerHttp2Stream, name: keyof typeof handlers): void => {
-  const { request, response } = methodOf(name, "bytes")
+  const { path, request, response } = methodOf(name, "bytes")
   let trailers = { "grpc-status": "0", "grpc-message": "" }
   stream.respond({ ":status": 200, "content-type": "application/grpc" }, { waitForTrailers: true })
   stream.on("wantTrailers", () => stream.sendTrailers(trailers))
   const send: Send = (message) => {
-    const encoded = response.encode(response.fromObject({ header: { revision: data.revision }, ...message })).finish()
+    const whole = { header: { revision: data.revision }, ...message }
+    const sent = name === omittingMethod ? (without(whole, omittedPath) as object) : whole
+    const encoded = response.encode(response.fromObject(sent)).finish()
     const bytes = has("garbage") && name === "txn" ? Buffer.from([0xff]) : encoded
     const prefix = Buffer.alloc(5)
     prefix.writeUInt32BE(bytes.length, 1)
@@ -106,6 +154,7 @@ const serve = (stream: ServerHttp2Stream, name: keyof typeof handlers): void => 
     while (unread.length >= 5 && unread.length >= 5 + unread.readUInt32BE(1)) {
       const end = 5 + unread.readUInt32BE(1)
       const message = request.decode(unread.subarray(5, end))
+      if (formsFile !== undefined) appendFileSync(formsFile, `${formOf(path, unread.subarray(5, end))}\n`)
       unread = unread.subarray(end)
       try {
         handlers[name](request.toObject(message, { longs: Number, bytes: String, defaults: true }) as never, send)

@@ -57,6 +57,10 @@ const byRevision = (a: Change, b: Change): number => a.revision - b.revision
 
 export const isPresent = (change: Change | undefined): boolean => change !== undefined && change.value !== null
 
+/** etcd deletes all keys of a lease in one transaction, so these changes may have the same revision. */
+export const areOfOneExpiry = (a: Change | undefined, b: Change | undefined): boolean =>
+  a?.write.lease !== undefined && a.write.lease === b?.write.lease && a.key !== b.key
+
 export const isShownBefore = ({ shownBy }: Change, at_ms: number): boolean =>
   shownBy !== undefined && shownBy.at_ms < at_ms
 

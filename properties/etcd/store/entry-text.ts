@@ -18,7 +18,8 @@ const rangeText = ({ end, key }: KeyRange): string => {
   return keyText(key) === "" ? "all keys" : `${keyText(key)}…`
 }
 
-export const writeText = ({ expected, key, value }: Write): string => {
+export const writeText = ({ expected, isUpdate, key, value }: Write): string => {
+  if (isUpdate === true) return `update ${keyText(key)}=${value} if at 0`
   if (value === null) return `delete ${keyText(key)} if at ${expected}`
   return expected === 0 ? `create ${keyText(key)}=${value}` : `update ${keyText(key)}=${value} if at ${expected}`
 }
@@ -30,13 +31,15 @@ export const readText = (read: Read): string => {
   return `${verb} ${rangeText(read)}${limit}${read.atRevision === 0 ? "" : ` at revision ${read.atRevision}`}`
 }
 
-export type Request = EntryOf<"claim" | "compact" | "read" | "write">
+export type Request = EntryOf<"claim" | "claimRead" | "compact" | "read" | "write">
 
 export const requestText = (request: Request): string => {
   if (request.type === "write") return writeText(request)
   if (request.type === "read") return readText(request)
   if (request.type === "compact") return `compact to revision ${request.revision}`
-  return `claim a compaction if at version ${request.expected}`
+  if (request.type === "claimRead") return "get compact_rev_key"
+  const target = request.value === undefined ? "" : ` to ${request.value}`
+  return `claim a compaction${target} if at version ${request.expected}`
 }
 
 export const responseText = (request: Request): string => {
@@ -47,10 +50,13 @@ export const responseText = (request: Request): string => {
   if (request.type === "compact" || request.outcome === "compacted") return request.outcome
   if (request.type === "read") {
     const items = request.items.map((item) => `${keyText(item.key)}=${versionText(item)}`)
-    return `[${items.join(", ")}], count ${request.count}, revision ${request.revision}`
+    const more = request.more === undefined || request.limit === 0 || !request.end ? "" : `, more ${request.more}`
+    return `[${items.join(", ")}], count ${request.count}${more}, revision ${request.revision}`
   }
+  const found = "found" in request ? `, value ${JSON.stringify(request.found)}` : ""
+  if (request.type === "claimRead") return `revision ${request.revision}${found || ", no such key"}`
   if (request.outcome === "ok") return `ok, revision ${request.revision}`
-  if (request.type === "claim") return `conflict, version ${request.version ?? "missing"}`
+  if (request.type === "claim") return `conflict, version ${request.version ?? "missing"}${found}`
   return request.current === undefined ? "conflict" : `conflict, the key has ${versionText(request.current)}`
 }
 

@@ -27,8 +27,12 @@ export const Entry = Schema.Union([
     outcome: Schema.Literals(["ok", "conflict", "unknown"]),
     /** That of the response. For an unknown outcome it is 0, or the revision at which the write was seen later. */
     revision: integer,
-    /** What a conflict returned. A creation does not ask for it. */
-    current: optional(Schema.NullOr(Stored))
+    /** What a conflict returned. A creation asks for it only with `isUpdate`. */
+    current: optional(Schema.NullOr(Stored)),
+    /** True for a creation in the form of an update, as a server-side apply sends it. */
+    isUpdate: optional(Schema.Boolean),
+    /** For the deletion that the expiry of a lease causes: the name of that lease. */
+    lease: optional(text)
   }),
   Schema.Struct({
     type: Schema.tag("read"),
@@ -43,7 +47,9 @@ export const Entry = Schema.Union([
     outcome: Schema.Literals(["ok", "compacted", "unknown"]),
     revision: integer,
     items: Schema.Array(Stored),
-    count: integer
+    count: integer,
+    /** Absent in format 1. */
+    more: optional(Schema.Boolean)
   }),
   /** The transaction on compact_rev_key, by which API servers agree on the one that compacts. */
   Schema.Struct({
@@ -53,7 +59,19 @@ export const Entry = Schema.Union([
     outcome: Schema.Literals(["ok", "conflict", "unknown"]),
     revision: integer,
     /** The key's version, as a conflict returned it. */
-    version: optional(integer)
+    version: optional(integer),
+    /** The value that it writes, which is the revision to compact. Absent in format 1. */
+    value: optional(text),
+    /** The key's value, as a conflict returned it. */
+    found: optional(text)
+  }),
+  /** A read of compact_rev_key. `found` is absent if the key is. */
+  Schema.Struct({
+    type: Schema.tag("claimRead"),
+    ...requested,
+    outcome: Schema.Literals(["ok", "unknown"]),
+    revision: integer,
+    found: optional(text)
   }),
   Schema.Struct({
     type: Schema.tag("compact"),

@@ -34,7 +34,7 @@ export const liveness: ReadonlyArray<Requirement> = [
   progressAnswered,
   {
     id: "store.lease-expires",
-    says: "the store eventually deletes a key whose lease has expired",
+    says: "the store eventually deletes every key whose lease has expired",
     source: "etcd3/lease_manager.go GetLease",
     ...awaiting("expiry", "a deletion")
   },

@@ -110,7 +110,7 @@ const possiblePresence = (key: string, read: Read, changes: Changes): ReadonlyAr
   return possible
 }
 
-/** The API server ignores the field `more`, and asks for another page if the count exceeds the items. */
+/** For a client's list, the API server asks for another page if the count exceeds the items. */
 export const listCounted: Requirement = {
   id: "store.list-counted",
   says: "a list counts all keys of its range, also those beyond its limit",
@@ -126,6 +126,30 @@ export const listCounted: Requirement = {
       const most = presence.filter((possible) => possible.includes(true)).length
       const expected = `a count of ${least === most ? least : `${least} to ${most}`}`
       yield read.count >= least && read.count <= most ? "held" : { found: entryText(read), expected, entries: [read] }
+    }
+  }
+}
+
+/** A watch cache gets its first objects in pages of 10,000, and stops at the first page without `more`. */
+export const listContinued: Requirement = {
+  id: "store.list-continued",
+  says: "a page has `more` if further keys follow it, and an empty page does not",
+  source: "etcd3/watcher.go sync",
+  follows: [revisionIncreases, readMatchesRevision, listOrdered],
+  *check({ changes, entries }) {
+    for (const read of answeredReads(entries)) {
+      if (read.more === undefined || read.only !== undefined) continue
+      const last = read.items.at(-1)?.key
+      if (last === undefined) {
+        yield read.more ? { found: entryText(read), expected: "more false", entries: [read] } : "held"
+        continue
+      }
+      const next = changes.keys.find(
+        (key) => key > last && isInRange(key, read) && !possiblePresence(key, read, changes).includes(false)
+      )
+      if (next === undefined || read.limit === 0) continue
+      const expected = `more true, because ${keyText(next)} follows`
+      yield read.more ? "held" : { found: entryText(read), expected, entries: [read] }
     }
   }
 }

@@ -1,5 +1,5 @@
 /** The requirements on a store's watches. */
-import { type Change, type Changes, isPresent } from "#properties/etcd/store/changes.ts"
+import { areOfOneExpiry, type Change, type Changes, isPresent } from "#properties/etcd/store/changes.ts"
 import { entryText, eventText, writeText } from "#properties/etcd/store/entry-text.ts"
 import { entriesOf, type Entry, type EntryOf, isInRange } from "#properties/etcd/store/history.ts"
 import { answeredReads, checkContent, compactionFinder } from "#properties/etcd/store/reads.ts"
@@ -61,13 +61,18 @@ function* deliveries({ changes, entries }: Observed): Iterable<Due & { readonly 
 
 export const watchOrdered: Requirement = {
   id: "etcd.watch-ordered",
-  says: "a watch delivers revisions in strictly increasing order, from its start revision on",
+  says: "a watch delivers revisions in increasing order from its start on; only the keys of an expired lease share one",
   source: "cacher/watch_cache.go processEvent, getAllEventsSinceLocked",
-  *check({ entries }) {
+  *check({ changes, entries }) {
+    const changeOf = ({ key, revision }: Event): Change | undefined => changes.at(key, revision)
     for (const { events, opened } of watchesIn(entries)) {
+      const byRevision = groupBy(events, ({ revision }) => revision)
       for (const [index, event] of events.entries()) {
         const before = events[index - 1]
-        const least = before === undefined ? opened.start : before.revision + 1
+        const mayShare = byRevision
+          .get(event.revision)!
+          .every((other) => other === event || areOfOneExpiry(changeOf(other), changeOf(event)))
+        const least = before === undefined ? opened.start : before.revision + Number(!mayShare)
         yield event.revision >= least
           ? "held"
           : { found: entryText(event), expected: `at least revision ${least}`, entries: [before ?? event, event] }
@@ -149,6 +154,7 @@ export const compactionReported: Requirement = {
       entries: [compaction, ...violation.entries]
     })
     for (const { outcome } of entriesOf(entries, "read")) if (outcome === "compacted") yield "held"
+    for (const { compactRevision } of entriesOf(entries, "canceled")) if (compactRevision > 0) yield "held"
     const compactionOf = compactionFinder(entries)
     for (const read of answeredReads(entries)) {
       const compaction = compactionOf(read.atRevision, read.at_ms)

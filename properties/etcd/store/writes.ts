@@ -1,7 +1,7 @@
 /** The requirements on a store's writes. */
-import { type Change, isPresent, isShownBefore } from "#properties/etcd/store/changes.ts"
+import { areOfOneExpiry, type Change, isPresent, isShownBefore } from "#properties/etcd/store/changes.ts"
 import { entryText, keyText, versionText, writeText } from "#properties/etcd/store/entry-text.ts"
-import { covers, entriesOf, type Write } from "#properties/etcd/store/history.ts"
+import { covers, entriesOf, type EntryOf, type Write } from "#properties/etcd/store/history.ts"
 import type { Requirement, Violation } from "#properties/etcd/store/requirement.ts"
 
 const withClient = (write: Write): string => `"${writeText(write)}" of ${write.client}`
@@ -62,9 +62,12 @@ export const revisionIncreases: Requirement = {
   follows: [writeConditional],
   *check({ changes }) {
     const exact = changes.all.filter(({ isExact }) => isExact)
-    for (const [index, { revision, write }] of exact.entries()) {
+    for (const [index, own] of exact.entries()) {
+      const { revision, write } = own
       const earlier = [exact[index - 1], changes.latestShown(write.began_ms)]
-      const other = earlier.find((change) => change !== undefined && change.revision >= revision)
+      const other = earlier.find(
+        (change) => change !== undefined && change.revision >= revision && !areOfOneExpiry(change, own)
+      )
       yield other === undefined
         ? "held"
         : {
@@ -128,6 +131,25 @@ export const claimCounted: Requirement = {
       const isRight = isDue ? claim.outcome === "ok" : claim.version === version
       const expected = isDue ? "success" : `a conflict with version ${version}`
       yield isRight ? "held" : { found: entryText(claim), expected, entries: [before!, claim] }
+    }
+  }
+}
+
+/** Each API server learns from this value which revisions its watch cache must no longer serve. */
+export const claimReadable: Requirement = {
+  id: "store.compaction-claim-readable",
+  says: "a read of compact_rev_key, and a write of it that fails, return the value of its last write",
+  source: "etcd3/compact.go getCompactRev, Compact",
+  follows: [claimCounted],
+  *check({ entries }) {
+    let last: EntryOf<"claim"> | undefined
+    for (const entry of entriesOf(entries, "claim", "claimRead")) {
+      if (entry.type === "claim" && entry.outcome === "unknown") return
+      if (entry.type === "claim" && entry.outcome === "ok") last = entry
+      else if (entry.outcome !== "unknown" && last?.value !== undefined) {
+        const expected = `the value "${last.value}"`
+        yield entry.found === last.value ? "held" : { found: entryText(entry), expected, entries: [last, entry] }
+      }
     }
   }
 }

@@ -24,7 +24,7 @@ export interface Origin {
   readonly log: ReadonlyArray<string>
 }
 
-type RunResult = Pick<CaseRow, "message" | "property" | "reason" | "status">
+type RunResult = Pick<CaseRow, "isLeftOut" | "message" | "property" | "reason" | "status">
 
 const increment = (counts: Record<string, number>, name: string): void => void (counts[name] = (counts[name] ?? 0) + 1)
 
@@ -92,8 +92,8 @@ export class StoreCampaign {
 
   #whyStopped(): string | undefined {
     if (this.#context.signal.aborted) return "the check was interrupted"
-    if (this.flags.failFast && this.#violated.size > 0) return "left out by --fail-fast"
-    return this.#usedTime() >= 1 ? "left out by --minutes" : undefined
+    if (this.flags.failFast && this.#violated.size > 0) return "--fail-fast ended the check"
+    return this.#usedTime() >= 1 ? "--minutes ended the suite" : undefined
   }
 
   /** A store that need not be durable is not killed. */
@@ -106,8 +106,12 @@ export class StoreCampaign {
     const chosen = this.flags.case
     const isChosen = chosen.length === 0 || chosen.includes(one.id) || chosen.includes(one.group)
     const flag = isChosen ? this.#flagAgainst(one.group) : "--case"
-    const reason = flag === undefined ? this.#whyStopped() : `left out by ${flag}`
-    if (reason !== undefined) return { status: "skipped", reason }
+    if (flag !== undefined) return { status: "skipped", reason: `left out by ${flag}`, isLeftOut: true }
+    const reason = this.#whyStopped()
+    if (reason !== undefined) {
+      this.undecided.push(reason)
+      return { status: "skipped", reason }
+    }
     const result = await this.#play(one, one.play)
     const wasIdle = result.status === "passed" && one.group === "progress" && !promisesProgress(this.version!)
     return wasIdle ? { status: "skipped", reason: withoutProgress } : result

@@ -4,6 +4,7 @@ import type { KeyRange, Write } from "#properties/etcd/store/history.ts"
 import { type Client, nextPage } from "#properties/harness/store/client.ts"
 import type { Script, Session } from "#properties/harness/store/session.ts"
 import { largeStem } from "#properties/harness/store/values.ts"
+import { claimKey } from "#properties/harness/store/wire.ts"
 
 export interface StoreCase {
   readonly id: string
@@ -74,6 +75,19 @@ export const storeCases: ReadonlyArray<StoreCase> = [
     }
   },
   {
+    id: "create-on-update",
+    group: "writes",
+    name: "An update at revision 0 creates a missing key, as for a server-side apply, and returns an existing one",
+    play: async (session) => {
+      const { patient } = session
+      const key = session.key("web/a")
+      await patient.put(key, { isUpdate: true })
+      await patient.served(() => patient.client.put(key, 0, { isUpdate: true }), "ok", "conflict")
+      await patient.delete(key)
+      await patient.put(key, { isUpdate: true })
+    }
+  },
+  {
     id: "deleted-key",
     group: "writes",
     name: "A deleted key can be neither updated nor deleted",
@@ -140,6 +154,19 @@ export const storeCases: ReadonlyArray<StoreCase> = [
     }
   },
   {
+    id: "past-reads",
+    group: "lists",
+    name: "A list and a key are read at a past revision, and a key is read without a limit",
+    play: async (session) => {
+      const { patient } = session
+      const key = session.key("web/a")
+      const { first } = await lifeCycle(session)
+      await patient.read(session.range(), { atRevision: first })
+      await patient.read({ key }, { atRevision: first })
+      await patient.read({ key }, { limit: 0 })
+    }
+  },
+  {
     id: "lists-under-load",
     group: "lists",
     name: "A list matches its revision while other clients write",
@@ -169,6 +196,22 @@ export const storeCases: ReadonlyArray<StoreCase> = [
       const { first } = await lifeCycle(session)
       const watch = session.patient.client.watch(session.range(), first + 1)
       await session.patient.awaitEvent(watch, (await lifeCycle(session, "web/b")).last)
+    }
+  },
+  {
+    id: "shared-stream",
+    group: "watches",
+    name: "Watches without progress share a stream, and go on when one of them is canceled",
+    play: async (session) => {
+      const { patient } = session
+      const start = await patient.put(session.key("web/b"))
+      const first = patient.client.watch(session.range("web/"), start, { withProgress: false })
+      await patient.awaitOpening(first)
+      const second = patient.client.watch({ key: session.key("web/a") }, start, { withProgress: false, beside: first })
+      const { last } = await lifeCycle(session)
+      for (const watch of [first, second]) await patient.awaitEvent(watch, last)
+      first.close()
+      await patient.awaitEvent(second, await patient.put(session.key("web/a")))
     }
   },
   {
@@ -223,18 +266,48 @@ export const storeCases: ReadonlyArray<StoreCase> = [
     }
   },
   {
+    id: "followed-compactions",
+    group: "compactions",
+    name: "An API server reads and watches compact_rev_key, and so learns of another's compactions",
+    play: async (session) => {
+      const { patient } = session
+      await patient.compact((await lifeCycle(session)).first)
+      const { revision } = await patient.served(() => patient.client.readClaim(), "ok")
+      const watch = patient.client.watch({ key: claimKey }, revision, { withProgress: false, withPrevious: false })
+      const { first } = await lifeCycle(session, "web/b")
+      await patient.compact(first)
+      await patient.awaitClaim(watch, first)
+    }
+  },
+  {
     id: "expiry",
     group: "leases",
     name: "A key is deleted when its lease expires, unless it has a newer lease",
     play: async (session) => {
       const { patient } = session
       const watch = patient.client.watch(session.range(), await patient.put(session.key("web/a")))
-      await patient.putWithLease(session.key("web/renewed"), 2)
-      await patient.putWithLease(session.key("web/renewed"), 3_600)
-      await patient.putWithLease(session.key("web/expiring"), 2)
+      await patient.putWithLease(session.key("web/renewed"), await patient.grant(2))
+      await patient.putWithLease(session.key("web/renewed"), await patient.grant(3_600))
+      await patient.putWithLease(session.key("web/expiring"), await patient.grant(2))
       await sleep(2_000)
       await patient.awaitExpiry(session.key("web/expiring"))
       await patient.awaitEvent(watch, await patient.put(session.key("web/a")))
+    }
+  },
+  {
+    id: "shared-lease",
+    group: "leases",
+    name: "All keys of a lease are deleted when it expires, as the Events of one minute are",
+    play: async (session) => {
+      const { patient } = session
+      const watch = patient.client.watch(session.range(), await patient.put(session.key("web/a")))
+      const keys = ["web/a", "web/b", "web/c"].map((name) => session.key(name))
+      // The puts must come before the expiry, also on a busy host.
+      const lease = await patient.grant(4)
+      for (const [index, key] of keys.entries()) await patient.putWithLease(key, lease, { isUpdate: index === 2 })
+      await sleep(4_000)
+      for (const key of keys) await patient.awaitExpiry(key)
+      await patient.awaitEvent(watch, await patient.put(session.key("web/d")))
     }
   },
   {

@@ -6,8 +6,10 @@ import type { EntryOf, KeyRange, Read, Write } from "#properties/etcd/store/hist
 import { Connection } from "#properties/harness/store/connection.ts"
 import type { Journal } from "#properties/harness/store/journal.ts"
 import { bytesOf } from "#properties/harness/store/values.ts"
-import { Watch } from "#properties/harness/store/watch.ts"
+import { Watch, type WatchOptions } from "#properties/harness/store/watch.ts"
 import {
+  claimKey,
+  claimText,
   compactedError,
   type RangeResponse,
   revisionIn,
@@ -15,14 +17,14 @@ import {
   type TxnResponse
 } from "#properties/harness/store/wire.ts"
 
-const claimKey = "compact_rev_key"
-
 export type ReadOptions = Partial<Pick<Read, "atRevision" | "limit" | "only">>
 
 export interface PutOptions {
   /** The start of the value's name. */
   readonly stem?: string
   readonly lease?: string
+  /** Sends a creation with a read on failure, as every update has. */
+  readonly isUpdate?: boolean
 }
 
 const outcomeOf = (response: TxnResponse | undefined): Write["outcome"] => {
@@ -54,9 +56,10 @@ export class Client {
     this.connection.close()
   }
 
-  put(key: string, expected: number, { lease, stem = "v" }: PutOptions = {}): Promise<Write> {
+  put(key: string, expected: number, { isUpdate = false, lease, stem = "v" }: PutOptions = {}): Promise<Write> {
     const value = this.#journal.name(stem)
-    return this.#write({ key, expected, value }, { put: { key, value: bytesOf(value), lease } })
+    const form = isUpdate && expected === 0 && { isUpdate }
+    return this.#write({ key, expected, value, ...form }, { put: { key, value: bytesOf(value), lease } })
   }
 
   delete(key: string, expected: number): Promise<Write> {
@@ -81,20 +84,35 @@ export class Client {
       outcome: response === undefined ? refusal : "ok",
       revision: revisionIn(response),
       items: response?.kvs.map(storedOf) ?? [],
-      count: response?.count ?? 0
+      count: response?.count ?? 0,
+      more: response?.more ?? false
     })
   }
 
-  watch(range: KeyRange, start: number): Watch {
-    return new Watch(this.connection, this.#journal, range, start)
+  watch(range: KeyRange, start: number, options: WatchOptions = {}): Watch {
+    return new Watch(this.connection, this.#journal, { range, start, ...options })
+  }
+
+  async readClaim(): Promise<EntryOf<"claimRead">> {
+    const asked = this.#begin()
+    const { response, ...failure } = await this.connection.call<RangeResponse>("range", { key: claimKey })
+    const found = response?.kvs[0]
+    return this.#journal.add({
+      type: "claimRead",
+      ...asked,
+      ...failure,
+      outcome: response === undefined ? "unknown" : "ok",
+      revision: revisionIn(response),
+      ...(found && { found: claimText(found) })
+    })
   }
 
   /** `expected` is a version of compact_rev_key. */
   async claim(expected: number, compactRevision: number): Promise<EntryOf<"claim">> {
-    const asked = { ...this.#begin(), expected }
+    const asked = { ...this.#begin(), expected, value: String(compactRevision) }
     const { response, ...failure } = await this.connection.call<TxnResponse>("txn", {
       compare: [{ key: claimKey, target: "version", versionIs: expected }],
-      success: [{ put: { key: claimKey, value: Buffer.from(String(compactRevision)) } }],
+      success: [{ put: { key: claimKey, value: Buffer.from(asked.value) } }],
       failure: [{ range: { key: claimKey } }]
     })
     const found = response?.results[0]?.range?.kvs[0]
@@ -104,7 +122,7 @@ export class Client {
       ...asked,
       ...failure,
       ...result,
-      ...(found && { version: found.version })
+      ...(found && { version: found.version, found: claimText(found) })
     })
   }
 
@@ -119,16 +137,17 @@ export class Client {
     return { client: this.name, began_ms: this.#journal.now_ms() }
   }
 
-  async #write(write: Pick<Write, "expected" | "key" | "value">, operation: object): Promise<Write> {
+  async #write(write: Pick<Write, "expected" | "isUpdate" | "key" | "value">, operation: object): Promise<Write> {
     const { expected, key } = write
+    const readsOnFailure = expected > 0 || write.isUpdate === true
     const asked = { type: "write", ...this.#begin(), ...write } as const
     const { response, ...failure } = await this.connection.call<TxnResponse>("txn", {
       compare: [{ key, target: "mod", modIs: expected }],
       success: [operation],
-      failure: expected === 0 ? [] : [{ range: { key } }]
+      failure: readsOnFailure ? [{ range: { key } }] : []
     })
     const result = { ...asked, ...failure, outcome: outcomeOf(response), revision: revisionIn(response) }
-    if (result.outcome !== "conflict" || expected === 0) return this.#journal.add(result)
+    if (result.outcome !== "conflict" || !readsOnFailure) return this.#journal.add(result)
     const kvs = response!.results[0]?.range?.kvs
     if (kvs !== undefined) return this.#journal.add({ ...result, current: kvs[0] ? storedOf(kvs[0]) : null })
     return this.#journal.add({

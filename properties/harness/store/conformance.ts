@@ -33,13 +33,13 @@ const rowOf = (requirement: Requirement, campaign: StoreCampaign): Row => {
 const withoutPassword = (word: string): string =>
   word.replace(/(:\/\/[^:/@]*:).*@/, "$1***@").replaceAll(/(password=)[^&\s]*/gi, "$1***")
 
-export const storeConformance = (report: Report, campaign: StoreCampaign, specUrl: string): Conformance => {
+export const storeConformance = (report: Report, campaign: StoreCampaign): Conformance => {
   const { flags, runs, seed } = campaign
   const { clock, only, require, skip, skipGroup, waitSeconds, without } = flags
   const command = flags.command.map(withoutDirectory).map(withoutPassword)
   const chosen = { case: flags.case, skipGroup, examples: flags.examples ? undefined : false, require, only, skip }
   return {
-    ...commonParts(report, specUrl),
+    ...commonParts(report, flags.specUrl),
     component: "store",
     programs: [basename(flags.command[0]!)],
     command: commandText(["check"], { without, clock, seed, runs, waitSeconds, ...chosen, command }),

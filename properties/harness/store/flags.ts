@@ -1,9 +1,9 @@
 /** The flags of `check --without etcd --clock real -- COMMAND`. */
 import { componentFlags } from "#properties/harness/component/flags.ts"
-import { defaulted, integer, list, number, toggle, type ValuesOf } from "#properties/harness/engine/mode/mode.ts"
+import { defaulted, integer, list, number, text, toggle, type ValuesOf } from "#properties/harness/engine/mode/mode.ts"
 import { command } from "#properties/harness/engine/mode/shared-flags.ts"
 
-const { clock, failFast, minutes, only, seed, skip, skipGroup, specUrl, without } = componentFlags
+const { clock, failFast, minutes, only, seed, skip, skipGroup, without } = componentFlags
 
 export const storeFlags = {
   command: command("the store, with {port} for its port, {data} for a new directory, and {port2} for a further port"),
@@ -15,7 +15,7 @@ export const storeFlags = {
   clock,
   case: componentFlags.case,
   skipGroup,
-  specUrl,
+  specUrl: text("Where conformance.html finds the specification (default: the page does not link to it)"),
   seed,
   minutes,
   failFast,

@@ -42,7 +42,7 @@ class ApiServer {
       onStep(step)
       if (uses("watches")) await this.#keepWatching()
       if (random.chance(0.3) && uses("progress") && this.#session.hasProgress) this.watch?.requestProgress()
-      if (random.chance(0.02) && uses("compactions")) await this.#compact()
+      if (random.chance(0.04) && uses("compactions")) await this.#compact()
       const key = random.pick(this.#keys)
       const action = random.pick(["put", "put", "put", "delete", "get", "list"])
       if (action === "list" && uses("lists")) await this.#list(random.pick([0, 0, 1, 2]))
@@ -54,7 +54,8 @@ class ApiServer {
   async #write(key: string, action: "put" | "delete"): Promise<void> {
     const expected = this.#revisions.get(key) ?? 0
     const isDeletion = action === "delete" && expected > 0
-    const write = await (isDeletion ? this.client.delete(key, expected) : this.client.put(key, expected))
+    const isUpdate = this.#random.chance(0.3)
+    const write = await (isDeletion ? this.client.delete(key, expected) : this.client.put(key, expected, { isUpdate }))
     this.#revisions.set(key, write.outcome === "ok" && !isDeletion ? write.revision : (write.current?.revision ?? 0))
   }
 
@@ -83,7 +84,14 @@ class ApiServer {
     if (revision === undefined) return
     const { outcome, version = this.#claimVersion } = await this.client.claim(this.#claimVersion, revision)
     this.#claimVersion = outcome === "ok" ? version + 1 : version
-    if (outcome === "ok") await this.client.compact(revision)
+    if (outcome !== "ok") return
+    await this.client.compact(revision)
+    // A client continues an old list, or watches from an old resourceVersion.
+    const old = this.#random.pick(this.#listed.slice(-6))
+    await this.client.read(this.#range, { limit: 2, atRevision: old })
+    if (this.watch === undefined || this.#random.chance(0.5)) return
+    this.watch.close()
+    this.watch = this.client.watch(this.#range, old + 1)
   }
 }
 

@@ -15,6 +15,13 @@ export const poll_ms = 100
 type Wait = EntryOf<"wait">
 type Attempt = Pick<Wait, "error" | "isMet" | "what">
 
+export interface Lease {
+  readonly id: string
+  readonly name: string
+  /** The earliest time at which it may expire. */
+  readonly expires_ms: number
+}
+
 export class PatientClient {
   readonly client: Client
   readonly #journal: Journal
@@ -57,19 +64,23 @@ export class PatientClient {
     return (await this.served(send, "ok")).revision
   }
 
-  /** The lease's expiry is recorded as a deletion that may take effect from then on. */
-  async putWithLease(key: string, ttl_s: number): Promise<void> {
+  async grant(ttl_s: number): Promise<Lease> {
     // A store may count in whole seconds.
-    const began_ms = this.#journal.now_ms() + (ttl_s - 1) * 1_000
-    let lease = ""
+    const expires_ms = this.#journal.now_ms() + (ttl_s - 1) * 1_000
+    let id = ""
     await this.#waitFor("response", async () => {
       const { response, ...failure } = await this.client.connection.call<{ id: string }>("grant", { ttl: ttl_s })
-      lease = response?.id ?? ""
+      id = response?.id ?? ""
       return { isMet: response !== undefined, what: "a lease", ...failure }
     })
-    const expected = await this.put(key, { lease })
+    return { id, name: this.#journal.name("lease "), expires_ms }
+  }
+
+  /** The lease's expiry is recorded as a deletion that may take effect from then on. */
+  async putWithLease(key: string, { expires_ms, id, name }: Lease, options: PutOptions = {}): Promise<void> {
+    const expected = await this.put(key, { ...options, lease: id })
     const deletion = { type: "write", key, expected, value: null, outcome: "unknown", revision: 0 } as const
-    this.#journal.entries.push({ ...deletion, client: "the lease", began_ms, at_ms: began_ms + 1 })
+    this.#journal.entries.push({ ...deletion, client: name, lease: name, began_ms: expires_ms, at_ms: expires_ms + 1 })
   }
 
   async compact(revision: number): Promise<void> {
@@ -87,6 +98,16 @@ export class PatientClient {
   awaitEvent(watch: Watch, revision: number, { mayEnd = false } = {}): Promise<void> {
     const isMet = (): boolean => watch.delivered >= revision || (mayEnd && watch.hasEnded)
     return this.#waitFor("event", () => this.#poll(watch, `the event of revision ${revision}`, isMet))
+  }
+
+  /** For a watch of compact_rev_key. */
+  awaitClaim(watch: Watch, revision: number): Promise<void> {
+    const isMet = (): boolean => watch.claimed === String(revision)
+    return this.#waitFor("event", () => this.#poll(watch, `the value ${revision} of compact_rev_key`, isMet))
+  }
+
+  awaitOpening(watch: Watch): Promise<void> {
+    return this.#waitFor("response", () => this.#poll(watch, "the creation", () => watch.state !== "opening"))
   }
 
   awaitProgress(watch: Watch, revision: number): Promise<void> {

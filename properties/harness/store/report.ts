@@ -2,7 +2,7 @@
 import { etcdProfile } from "#properties/etcd/store/etcd-profile.ts"
 import { progressAnswered } from "#properties/etcd/store/liveness.ts"
 import { progressOrdered } from "#properties/etcd/store/watches.ts"
-import { skippedRemark, suiteFacts } from "#properties/harness/component/suite-report.ts"
+import { skippedRemark, suiteFacts, suiteOpening } from "#properties/harness/component/suite-report.ts"
 import { count, total as sumOfCounts } from "#properties/harness/engine/counts.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { commandText } from "#properties/harness/engine/report/command-text.ts"
@@ -70,6 +70,7 @@ export const storeReport = (campaign: StoreCampaign, context: ModeContext): Repo
     only: flags.only,
     findings: required.flatMap((total) => findingWithFiles(total, campaign, context) ?? []),
     undecided: [...campaign.undecided, ...undecidedIn(required)],
+    opening: suiteOpening(suite),
     facts: [
       ["Store", version ? `reports version ${version}` : "reports no version"],
       ...suiteFacts(suite, suite_ms, context.isVerbose),

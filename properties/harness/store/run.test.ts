@@ -37,6 +37,7 @@ const bugs = [
   ["store.read-matches-revision", "ignores-revision", "pages"],
   ["store.list-ordered", "unsorted", "similar-keys"],
   ["store.list-counted", "counts-page", "pages"],
+  ["store.list-continued", "omits=range.more", "pages"],
   ["cluster.keys-linearizable", "deletes-twice", "deleted-key", "--skip", "store.write-conditional"],
   ["etcd.watch-ordered", "repeats-events", "past-watch"],
   ["etcd.watch-complete", "drops-deletions", "list-and-watch"],
@@ -44,11 +45,15 @@ const bugs = [
   ["etcd.progress-notification-ordered", "early-progress", "progress-under-load"],
   ["store.compaction-reported", "hides-compaction", "compacted-revision"],
   ["store.compaction-claim-counted", "no-versions", "two-compactions"],
+  ["store.compaction-claim-readable", "hides-claim", "followed-compactions"],
+  ["store.request-served", "no-create-on-update", "create-on-update", ...brief],
   ["store.request-served", "small-values", "large-value", ...brief],
   ["store.request-served", "garbage", "life-cycle", ...brief],
   ["store.event-delivered", "silent-watch", "past-watch", ...brief],
+  ["store.event-delivered", "cancels-all", "shared-stream", ...brief],
   ["store.progress-answered", "no-progress", "idle-progress", ...brief],
   ["store.lease-expires", "ignores-leases", "expiry", ...brief],
+  ["store.lease-expires", "one-key-per-lease", "shared-lease", ...brief],
   ["store.keeps-running", "cannot-recover", "restart"],
   ["etcd.revision-increments", "skips-revisions", "life-cycle"],
   ["store.conflict-has-revision", "conflict-without-header", "stale-writes"],
@@ -92,6 +97,12 @@ it("a store that only lacks etcd's further promises holds under faults, and its 
   expect(rowOf("store.write-durable")).toContain(">passed<")
   expect(rowOf("etcd.revision-increments")).toContain(">failed<")
   expect(page).not.toContain("hunter2")
+})
+
+it("a suite that --minutes cuts short is inconclusive, and the report begins with the cases that passed", async () => {
+  const { status, stdout } = await inProcess(...mode, "--minutes", "0.001", ...store())
+  expect(status).toBe(5)
+  expect(stdout).toMatch(/^Cases +[01] of \d+ cases passed; \d+ skipped[^]*--minutes ended the suite/)
 })
 
 it("an old version owes no progress, and a check without a linearizable key is inconclusive", async () => {

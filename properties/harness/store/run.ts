@@ -35,6 +35,5 @@ export const checkStore = async (flags: StoreFlags, context: ModeContext): Promi
   probeDirectory(context.out.path)
   await campaign.run()
   const report = storeReport(campaign, context)
-  const page = { name: "conformance", specUrl: flags.specUrl }
-  return withPage(report, page, (specUrl) => storeConformance(report, campaign, specUrl), context)
+  return withPage(report, "conformance", storeConformance(report, campaign), context)
 }

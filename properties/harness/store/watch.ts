@@ -1,12 +1,25 @@
-/** One watch on a stream of its own, as each watch cache of the API server has. */
+/** One watch. That of a watch cache has a stream of its own, and those of an uncached resource share one. */
 import type { KeyRange } from "#properties/etcd/store/history.ts"
 import type { GrpcStream } from "#properties/harness/external/real-etcd/grpc.ts"
 import type { Connection } from "#properties/harness/store/connection.ts"
 import type { Journal } from "#properties/harness/store/journal.ts"
 import { valueOf } from "#properties/harness/store/values.ts"
-import { type Event, revisionIn, type WatchResponse } from "#properties/harness/store/wire.ts"
+import { claimKey, claimText, type Event, revisionIn, type WatchResponse } from "#properties/harness/store/wire.ts"
 
 const allWatches = -1
+
+export interface WatchOptions {
+  /** A watch cache asks for both, a client's watch of an uncached resource only for the previous values. */
+  readonly withProgress?: boolean
+  readonly withPrevious?: boolean
+  /** An open watch whose stream this one shares. */
+  readonly beside?: Watch
+}
+
+interface Opening extends WatchOptions {
+  readonly range: KeyRange
+  readonly start: number
+}
 
 export class Watch {
   readonly name: string
@@ -15,20 +28,26 @@ export class Watch {
   delivered = 0
   /** The highest revision of an event or a notification, after which a client resumes. */
   reached: number
+  /** The last value of compact_rev_key that it has delivered. */
+  claimed: string | undefined
   readonly #journal: Journal
   readonly #stream: GrpcStream<object>
+  /** All watches of the stream, with this one. */
+  readonly #sharing: Array<Watch>
   #id: number | undefined
 
-  constructor(connection: Connection, journal: Journal, range: KeyRange, start: number) {
+  constructor(connection: Connection, journal: Journal, opening: Opening) {
+    const { beside, range, start, withPrevious = true, withProgress = true } = opening
     this.name = journal.name("watch ")
     this.reached = start - 1
     this.#journal = journal
     journal.add({ type: "watch", client: this.name, ...range, start })
-    this.#stream = connection.watch<WatchResponse>(
-      (response) => this.#onResponse(response),
-      () => this.#onEnd()
-    )
-    const options = { startRevision: start, withProgress: true, withPrevious: true }
+    this.#sharing = beside === undefined ? [] : beside.#sharing
+    this.#sharing.push(this)
+    const onResponse = (response: WatchResponse): void => this.#sharing.forEach((watch) => watch.#onResponse(response))
+    const onEnd = (): void => this.#sharing.forEach((watch) => watch.#onEnd())
+    this.#stream = beside === undefined ? connection.watch(onResponse, onEnd) : beside.#stream
+    const options = { startRevision: start, withProgress, withPrevious }
     this.#stream.send({ create: { key: range.key, rangeEnd: range.end, ...options } })
   }
 
@@ -41,8 +60,10 @@ export class Watch {
   }
 
   close(): void {
-    this.#stream.cancel()
+    const wasOpen = this.state === "open"
     this.#onEnd()
+    if (this.#sharing.every(({ hasEnded }) => hasEnded)) this.#stream.cancel()
+    else if (wasOpen) this.#stream.send({ cancel: { id: this.#id } })
   }
 
   #onEnd(): void {
@@ -53,6 +74,8 @@ export class Watch {
   #onResponse(response: WatchResponse): void {
     const { canceled, compactRevision, created, events, id } = response
     if (this.hasEnded) return
+    const isOwn = this.state === "opening" ? created : id === this.#id || id === allWatches
+    if (this.#sharing.length > 1 && !isOwn) return
     if (canceled || compactRevision > 0) {
       this.#journal.add({ type: "canceled", client: this.name, compactRevision })
       this.state = "canceled"
@@ -71,6 +94,7 @@ export class Watch {
   }
 
   #onEvent({ isDeletion, kv, previous }: Event): void {
+    if (kv?.key === claimKey) return void (this.claimed = claimText(kv))
     const revision = kv?.modRevision ?? 0
     this.#journal.add({
       type: "event",

@@ -14,6 +14,7 @@ export interface Response {
 export interface RangeResponse extends Response {
   readonly kvs: ReadonlyArray<KeyValue>
   readonly count: number
+  readonly more: boolean
 }
 
 export interface TxnResponse extends Response {
@@ -34,6 +35,11 @@ export interface WatchResponse extends Response {
   readonly compactRevision: number
   readonly events: ReadonlyArray<Event>
 }
+
+/** API servers agree through this key on the one that compacts. Its value is the compacted revision. */
+export const claimKey = "compact_rev_key"
+
+export const claimText = ({ value }: KeyValue): string => Buffer.from(value).toString("latin1", 0, 32)
 
 /** etcd's client recognises the error by this text (api/v3rpc/rpctypes/error.go). */
 export const compactedError = "etcdserver: mvcc: required revision has been compacted"

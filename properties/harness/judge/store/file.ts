@@ -7,7 +7,8 @@ import { linesOf, type TextLine } from "#properties/harness/engine/files/lines.t
 
 const Header = Schema.Struct({
   plimsoll: Schema.Literal("store-history"),
-  format: Schema.Literal(1),
+  /** Format 2 has further optional fields, and the entry `claimRead`. */
+  format: Schema.Literals([1, 2]),
   /** The number of entries, which shows whether the file is complete. */
   entries: Schema.Int,
   /** The ids of optional requirements that the history must meet too. */
@@ -20,7 +21,7 @@ export interface StoreHistory {
 }
 
 export const historyText = ({ entries, requires }: StoreHistory): string => {
-  const header: typeof Header.Type = { plimsoll: "store-history", format: 1, entries: entries.length, requires }
+  const header: typeof Header.Type = { plimsoll: "store-history", format: 2, entries: entries.length, requires }
   return [header, ...entries].map((line) => `${JSON.stringify(line)}\n`).join("")
 }
 
