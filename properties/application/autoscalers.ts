@@ -17,8 +17,14 @@ const hasOnlyResourceMetrics = ({ spec: { metrics = [] } }: Autoscaler): boolean
 const examine = (autoscaler: Autoscaler, state: ApplicationState): Findings => {
   const { metadata, spec, status } = autoscaler
   const target = `${spec.scaleTargetRef.kind} ${metadata.namespace}/${spec.scaleTargetRef.name}`
-  const problem = (field: string | undefined, cause = ""): ReadonlyArray<Problem> => [
-    { subject: nameOf(autoscaler), field, dependsOn: [target], message: `it cannot scale ${target}: ${cause}` }
+  const problem = (field: string | undefined, reason = ""): ReadonlyArray<Problem> => [
+    {
+      subject: nameOf(autoscaler),
+      field,
+      dependsOn: [target],
+      cause: target,
+      message: `it cannot scale ${target}: ${reason}`
+    }
   ]
   const able = status.conditions?.find(({ type }) => type === "AbleToScale")
   if (able?.reason === "FailedGetScale") {

@@ -66,6 +66,8 @@ export interface Resilience {
     readonly cells: ReadonlyArray<ResilienceCell | null>
   }>
   readonly notes: ReadonlyArray<string>
+  /** The cells that a change of the manifests could improve, the worst first. `flag` makes the harm a violation. */
+  readonly worst?: ReadonlyArray<{ readonly title: string; readonly cause: string; readonly flag: string }>
 }
 
 export interface CampaignData {

@@ -1,5 +1,6 @@
 /** Explains a trace's violation, or one of its events or objects: the chain, the key events, and the caches. */
 import { seenBy } from "#properties/harness/engine/explain/caches.ts"
+import { harmIn } from "#properties/harness/engine/explain/harm.ts"
 import type { Link } from "#properties/harness/engine/explain/link.ts"
 import type { Moment, Timeline } from "#properties/harness/engine/explain/moment.ts"
 import { chainOfObject, chainOfTrace } from "#properties/harness/engine/explain/subjects.ts"
@@ -27,13 +28,18 @@ const aboutFirstObject = (chain: ReadonlyArray<Link>, lines: Timeline["lines"]):
   return completed(why(stuck, lines, undefined, citedBy(chain)), chain, lines)
 }
 
-/** Explains the event `at`, or else the violation, or else what is stuck. */
+/** Explains the event `at`, or else the violation, or else the first failed request or outage, or what is stuck. */
 export const explainTrace = (
   trace: Timeline,
   at?: number,
   chain: ReadonlyArray<Link> = at === undefined ? chainOfTrace(trace) : []
 ): Explanation => {
   const { header, lines } = trace
+  const harm = harmIn(chain)
+  if (harm !== undefined) {
+    // No informer's cache decides where a request goes.
+    return { ...why(undefined, lines, at ?? harm, citedBy(chain.slice(0, 2))), chain, seen: [] }
+  }
   if (header.broke === undefined && chain[0] !== undefined) {
     // A chain of an earlier moment than the end begins with the event of that moment.
     return aboutFirstObject(chain, lines.slice(0, (chain[0].seq ?? Infinity) + 1))

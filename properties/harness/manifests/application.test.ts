@@ -135,7 +135,7 @@ it("check -f prints the steps and the table, and their traces replay", async () 
   writeFileSync(file, `${web()}---\n{apiVersion: v1, kind: Secret, metadata: {name: key}, stringData: {a: b}}`)
   writeFileSync(cluster, "zones: 1\nnodes: 2")
   const { status, stdout } = plimsoll("check", "-f", file, "--cluster", cluster, "--faults", "none",
-    "--expect", "available", "--seed", "1", "--jobs", "2", "--out", out)
+    "--expect", "available", "--seed", "1", "--jobs", "2", "--out", out, "--verbose")
   expect(stdout).toMatch(/Found +Deployment shop\/web: its ready replicas fell from 1 to 0[^]*2\. kubectl drain node-/)
   expect(stdout).toMatch(/^Deployment web +1\/1 +1\/1 +violated \(0\/1, \d+ s\) \[1\] +0\/1, \d+ s \[2\]$/m)
   expect(status).toBe(1)

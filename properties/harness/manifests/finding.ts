@@ -80,7 +80,8 @@ const detailsOf = (found: Counterexample, setting: Setting): ReadonlyArray<Fact>
   const { before, broken, isMinimal, outcome, steps } = found
   const own = outcome.problems.filter(({ subject }) => subject === found.subject)
   const related = otherProblems(found, isOnlyFinding)
-  const others = related.map(({ message, subject }) => `${subject}: ${message}`)
+  const isRepeated = ({ message }: Problem): boolean => own.some((problem) => problem.message === message)
+  const others = related.map((other) => `${other.subject}: ${isRepeated(other) ? "the same problem" : other.message}`)
   const details = [
     ...listed("Also", limited(others, others_max, isVerbose)),
     ...listed("Missing", missingLines([...own, ...related], setting))

@@ -17,7 +17,8 @@ import { hasSecret, templateOf } from "#properties/harness/manifests/application
 import { spreadWarnings } from "#properties/harness/manifests/application/placement.ts"
 import type { Prepared } from "#properties/harness/manifests/application/prepare.ts"
 import { partialRollouts } from "#properties/harness/manifests/application/disruptions.ts"
-import type { Suggestion } from "#properties/harness/manifests/application/suggest.ts"
+import { surgeNotes, unreplacedNotes } from "#properties/harness/manifests/application/rollout-notes.ts"
+import { hasEdits, type Suggestion } from "#properties/harness/manifests/application/suggest.ts"
 import { isUpgrade } from "#properties/harness/manifests/application/upgrade-steps.ts"
 import { waiverPrefix } from "#properties/harness/manifests/application/read-waivers.ts"
 import type { Choice } from "#properties/harness/engine/check/selection.ts"
@@ -115,7 +116,9 @@ const writtenFinding = (found: Counterexample, checked: Checked, { isVerbose }: 
     )
   }
   const suggestion = suggestions[result.findings.indexOf(found)]
-  return suggestion === undefined ? finding : withSuggestion(finding, suggestion, result.resilience, prepared)
+  if (suggestion !== undefined) return withSuggestion(finding, suggestion, result.resilience, prepared)
+  const hint = hasEdits(found, prepared.application.objects) ? ["add --suggest to search for an edit that holds"] : []
+  return { ...finding, details: [...finding.details, ...listed("Next", hint)] }
 }
 
 /** Of the warnings of later runs, only those about the application itself count, not those about a generated step. */
@@ -248,6 +251,10 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
     facts: [
       ...applicationFacts(prepared, outcomes, runsText(checked), wall_ms),
       ...listed("Old version", old === undefined ? [] : [old.apply, ...old.notes]),
+      ...listed("Note", [
+        ...surgeNotes(prepared.application.objects),
+        ...unreplacedNotes(old?.application.objects ?? [], prepared.application.objects)
+      ]),
       ...waived.facts,
       ...listed(
         "Not shown",
@@ -256,7 +263,7 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
     ],
     sentences: { held: result.allowed.length > 0 ? "every violation that was found is allowed" : undefined },
     statistics: statisticsOf(outcomes),
-    resilience: resilienceTable(resilience),
+    resilience: resilienceTable(resilience, context.isVerbose),
     seed,
     input: prepared.manifests[0]?.file,
     isPrivate: isPrivate(checked),

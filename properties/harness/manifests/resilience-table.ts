@@ -4,6 +4,7 @@ import { timeText } from "#properties/harness/engine/run/script/narration.ts"
 import type { Cell, Row } from "#properties/harness/manifests/application/resilience.ts"
 import { count } from "#properties/harness/engine/counts.ts"
 import { showCommand } from "#properties/harness/engine/report/write-pages.ts"
+import { isLoss, worstCells } from "#properties/harness/manifests/worst-cells.ts"
 import { refOfText } from "#properties/framework/object-ref.ts"
 import type { Resilience, ResilienceCell } from "#traces/page-data/campaign.ts"
 
@@ -28,20 +29,21 @@ const measured = (cell: Cell): Pick<ResilienceCell, "harm" | "text"> => {
     if (failed === 0) return { text: "0 failed", harm: "none" }
     return { text: `${count(failed)} failed, ${outageText(outage_ms)}`, harm: "outage" }
   }
-  const { before, fewest, isStuck, outage_ms } = cell.replicas
+  const { before, fewest, outage_ms } = cell.replicas
   const text = `${Math.min(fewest, before)}/${before}`
-  if (isStuck) return { text: `${text}, stuck`, harm: "outage" }
+  if (isStuck(cell)) return { text: `${text}, stuck`, harm: "outage" }
   if (fewest === 0) return { text: `${text}, ${outageText(outage_ms)}`, harm: "outage" }
   return { text, harm: fewest < before ? "fewer replicas" : "none" }
 }
+
+const isStuck = (cell: Cell): boolean => "replicas" in cell && cell.replicas.isStuck
 
 const cellOf = (cell: Cell | undefined): ResilienceCell | null => {
   if (cell === undefined) return null
   const { failure, trace } = cell
   const { harm, text } = measured(cell)
   const link = { trace, showCommand: showCommand(trace) }
-  const isStuck = "replicas" in cell && cell.replicas.isStuck
-  if (failure === undefined || cell.isBlocked === true || (failure === "violated" && isStuck))
+  if (failure === undefined || cell.isBlocked === true || (failure === "violated" && isStuck(cell)))
     return { ...link, harm, text }
   return {
     ...link,
@@ -52,7 +54,7 @@ const cellOf = (cell: Cell | undefined): ResilienceCell | null => {
 
 const notesOf = (cells: ReadonlyArray<Cell>): ReadonlyArray<string> => {
   const notes = ["Workloads: the fewest ready replicas, and the longest time with none."]
-  if (cells.some((cell) => "replicas" in cell && cell.replicas.isStuck)) {
+  if (cells.some(isStuck)) {
     notes.push(
       "Stuck: a rollout had not finished, or replicas were missing, at the deadline, while the disruption lasted."
     )
@@ -65,21 +67,44 @@ const notesOf = (cells: ReadonlyArray<Cell>): ReadonlyArray<string> => {
   return notes
 }
 
-export const resilienceTable = (rows: ReadonlyArray<Row>): Resilience | undefined => {
+/** The deletion of all pods stops any application, so that column matters only if the application did not return. */
+const isInformative = (cell: Cell, condition: Condition): boolean =>
+  condition !== "restart" || cell.failure !== undefined || isStuck(cell)
+
+const losesRequests = ({ under }: Row): boolean =>
+  conditions.filter(isLoss).some((loss) => under[loss] && "requests" in under[loss] && under[loss].requests.failed > 0)
+
+const cordonNote = "A drained node stays cordoned until the application has settled, as during maintenance."
+const lossNote = "Some requests to a lost node fail until Kubernetes notices the loss, whatever the manifests say."
+
+export const resilienceTable = (rows: ReadonlyArray<Row>, isVerbose: boolean): Resilience | undefined => {
   if (rows.length === 0) return undefined
-  const columns = conditions.filter((condition) => rows.some(({ under }) => condition in under))
+  const columns = conditions.filter((condition) =>
+    rows.some(({ under }) => under[condition] && (isVerbose || isInformative(under[condition], condition)))
+  )
   const hasOneNamespace = new Set(rows.map(({ subject }) => refOfText(subject).namespace)).size === 1
+  const labelOf = (subject: string): string => {
+    const { kind, name } = refOfText(subject)
+    return hasOneNamespace ? `${kind} ${name}` : subject
+  }
   return {
     columns: columns.map((condition) => headings[condition]),
-    notes: notesOf(rows.flatMap(({ under }) => Object.values(under))),
-    rows: rows.map(({ subject, under }) => {
-      const { kind, name } = refOfText(subject)
-      return {
-        subject,
-        label: hasOneNamespace ? `${kind} ${name}` : subject,
-        cells: columns.map((condition) => cellOf(under[condition]))
-      }
-    })
+    notes: [
+      ...notesOf(rows.flatMap(({ under }) => Object.values(under))),
+      ...(rows.some(({ under: { drain } }) => drain && isStuck(drain)) ? [cordonNote] : []),
+      ...(rows.some(losesRequests) ? [lossNote] : [])
+    ],
+    rows: rows.map(({ subject, under }) => ({
+      subject,
+      label: labelOf(subject),
+      cells: columns.map((condition) => cellOf(under[condition]))
+    })),
+    worst: worstCells(rows).map(({ cause, columns: harmed, requirement, subject }) => ({
+      title: `${labelOf(subject)}, ${harmed.map((condition) => headings[condition]).join(" and ")}`,
+      // The scheduler appends why preemption does not help.
+      cause: cause.replace(/\.?(?: no new claims to deallocate,)? preemption: .*|\.$/, ""),
+      flag: `--expect ${requirement}:${harmed.join(",")}`
+    }))
   }
 }
 

@@ -115,6 +115,6 @@ export const checkManifests = async (flags: ManifestsFlags, context: ModeContext
   )
   const isCut = result.unfinished !== undefined && !context.signal.aborted
   const cut = isCut ? [`--minutes ended the campaign during ${result.unfinished}`] : []
-  const searched = withSearch(report, result.search)
+  const searched = withSearch(report, result.search, context.isVerbose)
   return withReleases({ ...searched, undecided: [...cut, ...undecided, ...searched.undecided] }, releases)
 }

@@ -7,7 +7,7 @@ import { Command } from "#traces/viewer/campaign/parts.tsx"
 const tones: Readonly<Record<ResilienceCell["harm"], string>> =
   { "none": "good", "fewer replicas": "warn", "outage": "bad", "unknown": "warn" }
 
-export const ResilienceTable = ({ columns, notes, rows }: Resilience): JSX.Element => {
+export const ResilienceTable = ({ columns, notes, rows, worst = [] }: Resilience): JSX.Element => {
   const [chosen, setChosen] = useState<{ readonly cell: ResilienceCell; readonly title: string }>()
   const cellOf = (cell: ResilienceCell | null, title: string): JSX.Element =>
     cell === null ? <td class="muted">not measured</td> : (
@@ -29,6 +29,9 @@ export const ResilienceTable = ({ columns, notes, rows }: Resilience): JSX.Eleme
       <p>This command writes the page of the run behind <b>{chosen.title}</b>:</p>
       <Command text={chosen.cell.showCommand} label="the command that writes the page" />
     </>}</div>
+    {worst.length > 0 && <ul aria-label="The worst cells">{worst.map(({ cause, flag, title }) =>
+      <li><b>{title}</b>: {cause}. To forbid it: <code>{flag}</code></li>)}
+    </ul>}
     <p class="muted">{notes.join(" ")} Press a cell for the command that writes the page of its run.</p>
   </>
 }

@@ -1,4 +1,5 @@
 /** What an object's own fields and events say about its state, and the writes that have led to it. */
+import { isDeepStrictEqual } from "node:util"
 import { objectText } from "#model/difference.ts"
 import type { Line } from "#model/events.ts"
 import { type ApiObject, isKind } from "#model/kinds.ts"
@@ -138,9 +139,18 @@ export const ownReasons = (object: ApiObject, past: Past): ReadonlyArray<Reason>
 
 const changesLength_max = 200
 
+/** Controllers complete the specs of these kinds, and such a write is no cause. */
+const completedKinds: ReadonlySet<string> = new Set(["Node", "PersistentVolume", "PersistentVolumeClaim"])
+
+/** Some kinds, such as Service, have no generation. */
+const hasSameSpec = (version: ApiObject, object: ApiObject): boolean =>
+  object.metadata.generation !== undefined || completedKinds.has(object.kind)
+    ? version.metadata.generation === object.metadata.generation
+    : isDeepStrictEqual(Object(version).spec, Object(object).spec)
+
 /** The write that gave the object its spec. */
 export const lastSpecChange = (object: ApiObject, past: Past): ReadonlyArray<Reason> => {
-  const commit = past.since(object, ({ metadata }) => metadata.generation === object.metadata.generation)
+  const commit = past.since(object, (version) => hasSameSpec(version, object))
   if (commit?.event.type !== "object.updated") return commitReasons(commit, `created ${objectText(object)}`, past)
   const specOf = (version: unknown): object => ({ spec: Object(version).spec })
   const changes = changesText(specOf(commit.event.previous), specOf(commit.event.object))

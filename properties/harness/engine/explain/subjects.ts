@@ -5,6 +5,7 @@ import { objectsAt } from "#properties/framework/event-objects.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { type ObjectRef, refOf, refText } from "#properties/framework/object-ref.ts"
 import { Chain } from "#properties/harness/engine/explain/chain.ts"
+import { blockedDrain, firstHarm } from "#properties/harness/engine/explain/harm.ts"
 import { type Link, whenText } from "#properties/harness/engine/explain/link.ts"
 import { defaultMoment, type Moment, type Timeline } from "#properties/harness/engine/explain/moment.ts"
 import { Past } from "#properties/harness/engine/explain/past.ts"
@@ -84,19 +85,27 @@ const stuckAt = (trace: Timeline, moment: Moment): ReadonlyArray<Link> =>
     return chain.links
   })
 
-/** A run heals its faults before it ends, so what was stuck under them shows only before that. */
+/** A run ends its faults and cordons before it ends, so what was stuck under them shows only before that. */
 const chainWithoutViolation = (trace: Timeline): ReadonlyArray<Link> => {
   const { lines } = trace
-  const healed = lines.findLast(({ event }) => event.type === "fault.ended")
+  const healed = lines.findLast(
+    ({ event }) => event.type === "fault.ended" || (event.type === "step.began" && event.step.type === "uncordon")
+  )
   const before = healed && lines.findLast(({ at_ms }) => at_ms < healed.at_ms)
   const links = before === undefined ? [] : stuckAt(trace, before)
   if (healed === undefined || links.length === 0) return stuckAt(trace, defaultMoment(trace))
-  const says = `This was the state just before the last fault ended, at ${whenText(healed)}:`
+  const end = healed.event.type === "fault.ended" ? "the last fault ended" : "the node was uncordoned"
+  const says = `This was the state just before ${end}, at ${whenText(healed)}:`
   return [
     { depth: 0, basis: "event", name: healed.event.type, object: links[0]!.object, seq: healed.seq, says },
     ...links
   ]
 }
+
+/** True if the event ends a step that was blocked, as the timeout of a scenario's drain does. */
+const endsDrain = (line: Line, { lines }: Past): boolean =>
+  line.event.type === "step.ended" &&
+  lines.some(({ entity, event }) => event.type === "step.blocked" && entity === line.entity)
 
 /** Empty if nothing is stuck, as after most violations of a component's safety. */
 export const chainOfTrace = (trace: Timeline): ReadonlyArray<Link> => {
@@ -106,7 +115,7 @@ export const chainOfTrace = (trace: Timeline): ReadonlyArray<Link> => {
   if (broke === undefined && trace.isSnapshot === true) {
     return linksIn(trace, defaultMoment(trace), (past) => rootCauses(past).flatMap(({ chain }) => chain))
   }
-  if (broke === undefined) return chainWithoutViolation(trace)
+  if (broke === undefined) return [...firstHarm(lines), ...chainWithoutViolation(trace)]
   return linksIn(trace, defaultMoment(trace), (past) => {
     const { now } = past.history
     const chain = new Chain(past)
@@ -124,7 +133,9 @@ export const chainOfTrace = (trace: Timeline): ReadonlyArray<Link> => {
     const violating = past.lines[broke.seq ?? -1]
     const related = [...chain.links.map(({ object }) => object), ...(violating ? objectsAt(now, violating) : [])]
     const concerned = new Set([...uids, ...related.map((object) => object?.uid)])
-    const links = [...chain.links, ...firstWrongWrite(concerned, past, broke.seq)]
+    const isOfDrain = broke.id === "app.drain-finishes" || (violating !== undefined && endsDrain(violating, past))
+    const drain = isOfDrain ? blockedDrain(past.lines) : []
+    const links = [...chain.links, ...drain, ...firstWrongWrite(concerned, past, broke.seq)]
     if (links.length > 0 || !isLate) return links
     return [{ depth: 0, basis: "unknown", says: "No link is known: the violation names no object that waits." }]
   })

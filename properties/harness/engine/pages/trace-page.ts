@@ -2,6 +2,7 @@
 import { charts } from "#model/cluster.ts"
 import type { Line } from "#model/events.ts"
 import { explainTrace } from "#properties/harness/engine/explain.ts"
+import { harmIn } from "#properties/harness/engine/explain/harm.ts"
 import { isHeading, type Link } from "#properties/harness/engine/explain/link.ts"
 import { chartDrawing } from "#properties/harness/engine/pages/chart-drawing.ts"
 import { type ChartStep, chartStepper } from "#properties/harness/engine/pages/trace/chart-steps.ts"
@@ -69,7 +70,9 @@ const omissionOf = ({ from, to }: Excerpt, total: number): string =>
 
 /** `events_max` is for tests. */
 export const tracePage = (trace: ShownTrace, events_max = pageEvents_max): string => {
-  const { at, chain = [], header: { broke, source, why: title }, lines } = trace
+  const { chain = [], header: { broke, source, why: title }, lines } = trace
+  const harm = harmIn(chain)
+  const at = trace.at ?? harm
   const explained = lines.length === 0 || (broke ?? at ?? chain[0]) === undefined ? undefined
     : explainTrace(trace, at, chain)
   const excerpt = excerptOf(lines, explained?.seq ?? 0, explained?.relevant ?? [], events_max)
@@ -79,6 +82,7 @@ export const tracePage = (trace: ShownTrace, events_max = pageEvents_max): strin
   const { deadlines, ...opened } = openingOf({ at, broke, explained, history, lines, names, rowOf, rows, source })
   return encodePage(rows, {
     title, notes: notesOf(trace), isTimed: true, ...opened,
+    ...harm !== undefined && { opening: { ...opened.opening, marked: rowOf(harm) } },
     chain: chain.map((link) => ({ depth: link.depth, says: link.says, isHeading: isHeading(link), row: rowOf(link.seq),
       object: history.objectByUid.get(link.object?.uid ?? "") ?? -1 })),
     ...excerpt.to - excerpt.from < lines.length && { omission: omissionOf(excerpt, lines.length) },

@@ -42,7 +42,7 @@ const cellText = (cell: ResilienceCell | null): string => {
   return cell.harm === "none" ? cell.text : `**${cell.text}**`
 }
 
-const resilienceSection = ({ columns, notes, rows }: Resilience): string => {
+const resilienceSection = ({ columns, notes, rows, worst = [] }: Resilience): string => {
   const line = (cells: ReadonlyArray<string>): string =>
     `| ${cells.map((cell) => cell.replaceAll("|", "\\|")).join(" | ")} |`
   const headings = ["Object", ...columns]
@@ -57,7 +57,10 @@ const resilienceSection = ({ columns, notes, rows }: Resilience): string => {
     ...body,
     "",
     ...omitted,
-    ...notes
+    ...notes,
+    ...worst
+      .slice(0, tableRows_max)
+      .map(({ cause, flag, title }) => `- ${codeSpan(`${title}: ${cause}`)}. To forbid it: ${codeSpan(flag)}`)
   ].join("\n")
 }
 

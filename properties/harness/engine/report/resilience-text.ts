@@ -1,6 +1,7 @@
 /** The resilience table for a terminal. It stays within the width of a line, and a long one merges similar rows. */
 import { groupBy } from "#properties/framework/group-by.ts"
-import { alignedTable } from "#properties/harness/engine/report/terminal.ts"
+import { limited } from "#properties/harness/engine/report/summary.ts"
+import { alignedTable, row } from "#properties/harness/engine/report/terminal.ts"
 import type { Resilience, ResilienceCell } from "#traces/page-data/campaign.ts"
 
 type Row = Resilience["rows"][number]
@@ -9,6 +10,7 @@ type Table = ReadonlyArray<ReadonlyArray<string>>
 const width_max = 120
 const labelWidth_max = 48
 const rows_max = 20
+const worst_max = 4
 
 /** The names of one release differ at their ends. */
 const shortened = (label: string): string => {
@@ -48,11 +50,19 @@ const fitted = (table: Table): ReadonlyArray<string> => {
   return layouts.find((lines) => lines.every((line) => line.length <= width_max)) ?? belowLabels(folded(table))
 }
 
-export const resilienceText = ({ columns, notes, rows }: Resilience, isVerbose: boolean): string => {
+const advice = "With that flag the outage fails the check, and --suggest then searches for a fix."
+
+const worstLines = (worst: NonNullable<Resilience["worst"]>, isVerbose: boolean): ReadonlyArray<string> => {
+  if (worst.length === 0) return []
+  const texts = worst.map(({ cause, flag, title }) => `${title}: ${cause}.\n  To forbid it: ${flag}`)
+  return ["", row("Worst cells", ...limited(texts, worst_max, isVerbose), advice)]
+}
+
+export const resilienceText = ({ columns, notes, rows, worst = [] }: Resilience, isVerbose: boolean): string => {
   const traces: Array<string> = []
   const withFootnote = (cell: ResilienceCell | null): string => {
     if (cell === null) return "-"
-    if (cell.harm === "none") return cell.text
+    if (cell.harm === "none" || !isVerbose) return cell.text
     if (!traces.includes(cell.trace)) traces.push(cell.trace)
     return `${cell.text} [${traces.indexOf(cell.trace) + 1}]`
   }
@@ -62,6 +72,9 @@ export const resilienceText = ({ columns, notes, rows }: Resilience, isVerbose: 
     ...shown.map(({ cells, label }) => [isVerbose ? label : shortened(label), ...cells.map(withFootnote)])
   ])
   const merging = shown.length < rows.length ? ["(+N): N more have the same kind of harm; --verbose lists all."] : []
-  const footnotes = traces.map((trace, index) => `[${index + 1}] ${trace}`)
-  return [...table, "", ...[...notes, ...merging, ...footnotes].map((note) => `  ${note}`)].join("\n")
+  const footnotes = isVerbose
+    ? traces.map((trace, index) => `[${index + 1}] ${trace}`)
+    : ["--verbose names the trace of each cell, which show --why explains."]
+  const legend = [...notes, ...merging, ...footnotes].map((note) => `  ${note}`)
+  return [...table, "", ...legend, ...worstLines(worst, isVerbose)].join("\n")
 }

@@ -76,6 +76,16 @@ const nodesToDrainAfterJobs = (objects: ReadonlyArray<ScriptObject>, placement: 
   return worstPlaces(places, worstPlaces(placement.map(({ nodes }) => nodes), []))
 }
 
+/** True if a workload ended with a pod on a node that these steps drained, and so made use of the uncordon. */
+export const hasReturned = (steps: ReadonlyArray<Step>, { placement }: Outcome): boolean =>
+  placement.some(({ nodes, subject, workloads }) =>
+    workloads.includes(subject) && steps.some((step) => step.type === "drain" && nodes.includes(step.node)))
+
+/** The same steps, but a drained node stays cordoned until the application has settled, as during maintenance. */
+export const withLastingCordon = (steps: ReadonlyArray<Step>): ReadonlyArray<Step> =>
+  steps.flatMap((step): ReadonlyArray<Step> => step.type !== "drain" ? [step]
+    : [{ ...step, keepCordoned: true }, settle, { type: "uncordon", node: step.node }])
+
 /** `placement` is that of a run without steps under the same seed. */
 export const disruptions = (
   { objects, topology: { workers } }: Application, placement: Outcome["placement"], { classes }: FaultBudget,

@@ -66,8 +66,8 @@ export const parseRequirements = (values: ReadonlyArray<string>, { classes }: Fa
       if (all.length < (asked?.length ?? 1)) {
         throw new BadInput({ message: `--expect ${value} needs a fault that --faults leaves out` })
       }
-      if (name === "recovers" && all.some((under) => under !== "node" && under !== "zone")) {
-        throw new BadInput({ message: `--expect ${value}: recovers applies to node and zone only` })
+      if (name === "recovers" && all.some((under) => !["drain", "node", "zone"].includes(under))) {
+        throw new BadInput({ message: `--expect ${value}: recovers applies to drain, node and zone only` })
       }
       return all.map((under) => ({ name, under, isNamed: asked !== undefined }))
     })

@@ -4,7 +4,6 @@ import type { Condition, FaultBudget, Requirements } from "#properties/harness/m
 import type { Application } from "#properties/harness/manifests/application/prepare.ts"
 import type { Outcome, Violation } from "#properties/harness/manifests/application/trial.ts"
 import type { HelmCommand } from "#model/events/helm.ts"
-import type { Fact } from "#traces/page-data/campaign.ts"
 import type { Header } from "#traces/format.ts"
 
 /** One run. */
@@ -58,7 +57,10 @@ export interface Upgrade {
 export interface SearchStage {
   /** The steered runs that show a violation. */
   readonly tasks: ReadonlyArray<Task>
-  readonly facts: ReadonlyArray<Fact>
+  /** One line for each search, with its number of states. */
+  readonly statistics: ReadonlyArray<string>
+  /** What was not searched, or not to its end. */
+  readonly gaps: ReadonlyArray<string>
   readonly warnings: ReadonlyArray<Warning>
   readonly undecided: ReadonlyArray<string>
 }

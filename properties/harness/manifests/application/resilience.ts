@@ -10,6 +10,8 @@ const failures = [undefined, "inconclusive", "run failed", "violated"] as const
 export type Cell = ({ readonly replicas: Replicas } | { readonly requests: Requests }) & {
   /** The trace of the run in which it was measured. */
   readonly trace: string
+  /** Why replicas were lost or requests failed in that run. */
+  readonly cause?: string | undefined
   /** Present if any run with this kind of disruption did not hold. */
   readonly failure?: (typeof failures)[number]
   /** Present if a drain could not evict one of its pods. */
@@ -50,9 +52,10 @@ export const resilienceOf = (runs: ReadonlyArray<Ran>): ReadonlyArray<Row> => {
   for (const { condition = "mixed", outcome, sightings, task, trials = [] } of runs) {
     const conditions = new Set([condition, ...trials.map((trial) => trial.condition)])
     const trace = task.trace!.file
+    const causes = new Map(outcome.causes)
     const add = (subject: string, measured: Cell): void => {
       const under = { ...rows.get(subject) }
-      const cell = { ...measured, failure: failureOf(subject, outcome) }
+      const cell = { ...measured, cause: causes.get(subject), failure: failureOf(subject, outcome) }
       for (const column of conditions) under[column] = worstOf(cell, under[column])
       rows.set(subject, under)
     }

@@ -2,7 +2,7 @@
 import { Effect } from "effect"
 import type { Accepted, RequirementName, Step, Warning } from "#model/events/steps.ts"
 import { isAccepted } from "#properties/application/accepted.ts"
-import { disruptions } from "#properties/harness/manifests/application/disruptions.ts"
+import { disruptions, hasReturned, withLastingCordon } from "#properties/harness/manifests/application/disruptions.ts"
 import { type Condition, faultClassOf } from "#properties/harness/manifests/application/flags.ts"
 import {
   acceptable,
@@ -173,6 +173,20 @@ const taskFor = (
   trace: { ...files, why: `plimsoll check -f measured the disruption ${name} with --seed ${seed}` }
 })
 
+/**
+ * A drain that uncordons its node at once shows whether it can finish; a later `uncordon` step would unblock it. If the
+ * early uncordon has helped the application, a second run measures it with the node cordoned until it has settled.
+ */
+const measure = async (condition: Condition, task: Task, context: Context): Promise<Ran> => {
+  const ran = await perform(condition, task, context)
+  const { measuring = [], steps } = task
+  const isBroken = ran.outcome.violations.some(({ broken }) => !measuring.some((name) => `app.${name}` === broken.id))
+  if (condition !== "drain" || isBroken || ran.outcome.isStopped) return ran
+  if (!hasReturned(steps, ran.outcome) && !measuring.includes("recovers")) return ran
+  const cordoned = await perform(condition, { ...task, steps: withLastingCordon(steps) }, context)
+  return { ...cordoned, sightings: [...ran.sightings, ...cordoned.sightings] }
+}
+
 const singleDisruptions = async (deployed: Ran, context: Context): Promise<Pick<Stages, "single" | "unfinished">> => {
   const { application, baseline, budget, progress, seed, upgrade } = context
   const { placement } = deployed.outcome
@@ -190,7 +204,7 @@ const singleDisruptions = async (deployed: Ran, context: Context): Promise<Pick<
     progress(done / (trials.length + context.runs), `disruption ${done + 1} of ${trials.length}: ${name}`)
   const alone = async (trial: Trial, covers: ReadonlyArray<Trial> = []): Promise<Ran> => {
     announce(trial)
-    const ran = await perform(trial.condition, taskFor(trial, filesOf(trial, covers), deployed, context), context)
+    const ran = await measure(trial.condition, taskFor(trial, filesOf(trial, covers), deployed, context), context)
     const outcome = ran.sightings.length > 0 ? ran.outcome : withUnmoved(ran.outcome, trial, application)
     done++
     return { ...ran, outcome, trials: [trial] }
@@ -209,7 +223,7 @@ const singleDisruptions = async (deployed: Ran, context: Context): Promise<Pick<
   }
   const shared = async ({ covers, run }: Sharing): Promise<Ran> => {
     const ran = await (trials.includes(run) ? alone(run, covers) : together(run, covers))
-    if (ran.sightings.length > 0 || !isUneventful(ran.outcome)) return ran
+    if (ran.sightings.length > 0 || !isUneventful(ran.outcome) || hasReturned(run.steps, ran.outcome)) return ran
     done += covers.length
     return { ...ran, trials: [...ran.trials!, ...covers] }
   }

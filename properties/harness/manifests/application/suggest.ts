@@ -47,14 +47,21 @@ export interface Suggestion {
 const combined_max = 4
 const candidates_max = 2_000
 
-/** Each edit and each combination of edits, the shortest diff first. */
-const candidatesFor = (found: Counterexample, objects: ReadonlyArray<ScriptObject>): ReadonlyArray<Edit> => {
+const singleEdits = (found: Counterexample, objects: ReadonlyArray<ScriptObject>): ReadonlyArray<Edit> => {
   const concerned = workloadsOf(found)
-  const singles = rollable(objects)
+  return rollable(objects)
     .filter((workload) => concerned.includes(subjectOf(workload)))
     .flatMap((workload) => editsFor(found.broken.id, workload, objects))
+}
+
+/** True if --suggest has an edit to try. */
+export const hasEdits = (found: Counterexample, objects: ReadonlyArray<ScriptObject>): boolean =>
+  singleEdits(found, objects).some((edit) => sizeOf(objects, edit) > 0)
+
+/** Each edit and each combination of edits, the shortest diff first. */
+const candidatesFor = (found: Counterexample, objects: ReadonlyArray<ScriptObject>): ReadonlyArray<Edit> => {
   let combinations = [{ edit: [] as Edit, size: 0, parts: 0 }]
-  for (const single of singles) {
+  for (const single of singleEdits(found, objects)) {
     const added = sizeOf(objects, single)
     if (added === 0) continue
     const extended = combinations

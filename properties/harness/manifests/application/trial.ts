@@ -5,6 +5,7 @@ import { isActive } from "#model/objects/pod/phase.ts"
 import { problemsOf } from "#properties/application.ts"
 import { independentProblems, type PropertyProblem } from "#properties/application/accepted.ts"
 import { Availability, type Replicas, type Requests } from "#properties/application/availability.ts"
+import { HarmCauses } from "#properties/application/harm-causes.ts"
 import { blockedCronJobs } from "#properties/application/jobs.ts"
 import { backendsOf, type Now, type Problem, slicesOf } from "#properties/application/problems.ts"
 import { closedPorts } from "#properties/application/requests/paths.ts"
@@ -62,6 +63,8 @@ export interface Outcome {
   readonly placement: ReadonlyArray<Placed>
   readonly replicas: ReadonlyArray<readonly [subject: string, Replicas]>
   readonly requests: ReadonlyArray<readonly [subject: string, Requests]>
+  /** Why a workload lost replicas, or why requests failed. */
+  readonly causes: ReadonlyArray<readonly [subject: string, cause: string]>
   readonly undecided: ReadonlyArray<string>
   readonly fieldUses: ReadonlyArray<FieldUse>
   /** Names the first turn of a `steer` step that the components did not take. */
@@ -134,6 +137,7 @@ export function* slicedTrial(input: RunInput, options: TrialOptions = {}): Slice
   const script = input.script!
   const availability = new Availability()
   const { state } = availability
+  const causes = new HarmCauses(availability)
   const [began_ms, rejections, workarounds]: [Array<number>, Array<Problem>, Array<Outcome["workarounds"][0]>] =
     [[], [], []]
   const warnings: Array<Warning> = []
@@ -150,7 +154,7 @@ export function* slicedTrial(input: RunInput, options: TrialOptions = {}): Slice
     collect: measuring !== undefined,
     record: (line) => {
       const { at_ms, entity, event } = line
-      availability.onEvent(line)
+      causes.onEvent(line, availability.onEvent(line))
       observed.onEvent(line)
       fields.onEvent(line)
       record?.(line)
@@ -185,6 +189,6 @@ export function* slicedTrial(input: RunInput, options: TrialOptions = {}): Slice
     fieldUses: fields.uses,
     closedPorts: closedPorts(state.network), ...missedTurn && { missedTurn },
     effectiveSteps: [...availability.effectiveSteps],
-    replicas: [...availability.replicas, ...cronJobs], requests: [...availability.requests]
+    replicas: [...availability.replicas, ...cronJobs], requests: [...availability.requests], causes: [...causes.all]
   }
 }

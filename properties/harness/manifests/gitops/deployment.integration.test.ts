@@ -169,7 +169,7 @@ describe("a counterexample", () => {
   it("follows its pod, is inconclusive without one, and holds after the fix", async () => {
     enter(kustomizationInDefault("app"), workload("web"), budget("web"))
     const { status, stdout } = await check("--fail-fast")
-    expect([status, /Deployment web .* blocked \[\d]/.test(stdout)]).toEqual([2, true])
+    expect([status, /Deployment web .* blocked\b/.test(stdout)]).toEqual([2, true])
     const text = readFileSync("plimsoll-out/app.drain-finishes.scenario.yaml", "utf8")
     expect(text).toContain("nodeOf: deployment/web")
     expect(text).not.toMatch(/node-|kind:|\$schema=\//)

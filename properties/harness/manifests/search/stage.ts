@@ -9,7 +9,13 @@ import type { Plan, SearchStage } from "#properties/harness/manifests/applicatio
 import { searchWorkloads } from "#properties/harness/manifests/search.ts"
 import { expectationsOf } from "#properties/harness/manifests/search/expectations.ts"
 import { hasPlacementConstraints } from "#properties/harness/manifests/search/groups.ts"
-import { confirmedIn, searchLine, unreplayedLines, warningsIn } from "#properties/harness/manifests/search/summary.ts"
+import {
+  cappedLines,
+  confirmedIn,
+  searchLine,
+  unreplayedLines,
+  warningsIn
+} from "#properties/harness/manifests/search/summary.ts"
 
 const states_max = 10_000
 const total_max = 20_000
@@ -37,14 +43,18 @@ export const searchStage =
     })
     return {
       tasks: confirmedIn(searches).map(({ replay }) => replay.task),
-      facts: listed("Searched", [...searches.searched.map(searchLine), ...searches.gaps]),
+      statistics: searches.searched.map(searchLine),
+      gaps: [...cappedLines(searches), ...searches.gaps],
       warnings: warningsIn(searches),
       undecided: unreplayedLines(searches)
     }
   }
 
-export const withSearch = (report: Report, stage: SearchStage | undefined): Report => ({
+export const withSearch = (report: Report, stage: SearchStage | undefined, isVerbose: boolean): Report => ({
   ...report,
-  facts: [...report.facts, ...(stage?.facts ?? [])],
+  facts: [
+    ...report.facts,
+    ...listed("Searched", [...((isVerbose && stage?.statistics) || []), ...(stage?.gaps ?? [])])
+  ],
   undecided: [...report.undecided, ...(stage?.undecided ?? [])]
 })

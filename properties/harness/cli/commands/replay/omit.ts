@@ -6,6 +6,7 @@ import type { Line } from "#model/events.ts"
 import { refText } from "#properties/framework/object-ref.ts"
 import {
   outcomeText,
+  prepared,
   type ReplayFlags,
   rerunForVerdict,
   type Source
@@ -93,11 +94,10 @@ export const replayWithout = (omit: string, flags: ReplayFlags): number => {
     omit === "bug" ? withoutBug(source) : withoutStep(omit, source, input, original.lines)
   // A liveness violation pins the end of its run, which would leave the new run too little time for a verdict.
   const { until_ms: _, ...unpinned } = runInputOf(smaller.input, file)
-  const after = rerunForVerdict(
-    { ...smaller, input: unpinned, why: `${file} without ${says}` },
-    before.result.broken,
-    flags
-  )
+  const without = { ...smaller, input: unpinned, why: `${file} without ${says}` }
+  // The properties of an upgrade exist only in a script that has one.
+  const isGone = prepared(without, before.result.broken, flags).lacksProperty
+  const after = rerunForVerdict(without, isGone ? undefined : before.result.broken, flags)
   const changed = shownTrace(after)
   if (to !== undefined) writeText(to, after.text, !knownSecrets.isEmpty)
 

@@ -14,6 +14,7 @@ import type { Names } from "#traces/names.ts"
 import { rows } from "#traces/timeline.ts"
 import { uidNamed } from "#properties/harness/cli/commands/show/object.ts"
 import { explainObject, explainTrace, type Explanation } from "#properties/harness/engine/explain.ts"
+import { harmIn } from "#properties/harness/engine/explain/harm.ts"
 import { chainLines } from "#properties/harness/engine/explain/link.ts"
 import { defaultMoment, momentOf } from "#properties/harness/engine/explain/moment.ts"
 import { stepsIn, timedStepText } from "#properties/harness/engine/explain/steps.ts"
@@ -114,7 +115,8 @@ export const show = async (flags: ShowFlags): Promise<number> => {
     return 0
   }
   const names = namesIn(trace.lines)
-  const mark = object !== undefined || (header.broke ?? at) === undefined ? undefined : seq
+  const harm = harmIn(explained?.chain ?? [])
+  const mark = object !== undefined || (header.broke ?? at ?? harm) === undefined ? undefined : seq
   if (explained === undefined) {
     console.log([...heading(trace, names), ...rows(filtered(trace.lines), mark)].join("\n"))
     return 0
@@ -135,7 +137,7 @@ export const show = async (flags: ShowFlags): Promise<number> => {
     ...causesText(explained, trace.lines, moment.seq),
     ...!isDeadline ? [] : [`Event ${seq} (✗) started the deadline.` +
       (hasLater ? ` The later events show what ${actors.join(", ")} did since.` : ""), ""],
-    ...isDeadline || mark === undefined || (at ?? header.broke?.seq ?? trace.lines.length - 1) === seq ? []
+    ...isDeadline || mark === undefined || (at ?? harm ?? header.broke?.seq ?? trace.lines.length - 1) === seq ? []
       : [`The violation was found at the end of the run. Event ${seq} (✗) is ${
         explained.refused === undefined ? "the last change of its object" : "the first refused attempt"}.`, ""],
     ...explanationText(explained, printedEvents, mark, names),
