@@ -42,6 +42,13 @@ const recordedForms = [
   "Watch(create(key prev_kv start_revision))"
 ]
 
+/** The source of 1.36 has these too. The recording lacks progress because its etcd was too old for that. */
+const formsInSource = [
+  "Range(key keys_only range_end)", // etcd3/store.go getKeys
+  "Watch(create(key prev_kv progress_notify start_revision))", // etcd3/watcher.go startWatching
+  "Watch(progress())" // etcd3/watcher.go RequestWatchProgress
+]
+
 /** The sources are below pkg/storage in k8s.io/apiserver v0.36.3, or in etcd's client/v3. Each row names a case. */
 const readFields = [
   ["range.header", "etcd3/store.go Get, GetList; etcd3/watcher.go sync", "life-cycle"],
@@ -81,7 +88,7 @@ it("the cases send every form of request that the API server sends, and a correc
   const { status, stdout } = await inProcess(...mode, "--skip-group", "restarts", ...store, `forms=${file}`)
   expect(status, stdout).toBe(0)
   const sent = readFileSync(file, "utf8").split("\n")
-  expect(recordedForms.filter((form) => !sent.includes(form))).toEqual([])
+  expect([...recordedForms, ...formsInSource].filter((form) => !sent.includes(form))).toEqual([])
 })
 
 it.each(readFields)("a store without %s fails, because of %s", async (field, _source, caseId) => {
