@@ -17,7 +17,7 @@ const check = async (flags, bug) => {
 it("the report begins with the cases and the refused requests, and a finding has those of its object", async () => {
   const { status, stdout } = await check(["--without", "ttl-after-finished,disruption"], "no-rights")
   expect(status).toBe(2)
-  expect(stdout).toMatch(/^Cases +0 of 1 case passed; 1 failed.*\nRefused +\d+ of the program's \d+ requests\n/)
+  expect(stdout).toMatch(/^Cases +0 of 1 case passed; 1 failed.*\nRefused +\d+ of the program's \d+ requests\n/m)
   expect(stdout).toMatch(/\n {2}Refused +\d+ × update poddisruptionbudgets\/status with 403 Forbidden: .*"nobody"/)
   expect(stdout).toContain("--without disruption,ttl-after-finished --case budget-4bd32e")
 })

@@ -21,6 +21,7 @@ export interface Sighting {
 export interface Search {
   /** "void" stands for a run that says nothing, because it was stopped or the host stalled. */
   readonly play: (cases: Cases, attempt: number, signal: AbortSignal) => Promise<Sighting | "held" | "void">
+  readonly failsAlone: (one: Case) => boolean
   readonly isRealTime: boolean
   readonly width: number
   /** The search may take this long, and so may the measurement after it. */
@@ -48,9 +49,10 @@ const chunksOf = (cases: Cases, count: number): ReadonlyArray<Cases> =>
  * The subsets of delta debugging: halves first, because a race is rare in a small set, and then finer ones. Each keeps
  * the owner, and the order of the cases.
  */
-const candidatesIn = ({ cases, owner }: Sighting): ReadonlyArray<Cases> => {
+const candidatesIn = ({ cases, owner }: Sighting, { failsAlone }: Search): ReadonlyArray<Cases> => {
   const others = cases.filter((one) => one !== owner)
-  const subsets: Array<Cases> = []
+  // A case that fails alone would make the command of the set fail for another reason.
+  const subsets: Array<Cases> = [others.filter((one) => !failsAlone(one))]
   for (let count = 2; count < 2 * others.length; count *= 2) {
     const chunks = chunksOf(others, Math.min(count, others.length))
     subsets.push(...chunks, ...chunks.map((chunk) => others.filter((one) => !chunk.includes(one))))
@@ -65,7 +67,7 @@ const candidatesIn = ({ cases, owner }: Sighting): ReadonlyArray<Cases> => {
 const firstShowing = async (from: Sighting, search: Search, stop: AbortSignal): Promise<Sighting | undefined> => {
   const { isRealTime, play, width } = search
   const attempts = isRealTime ? Array.from({ length: realTime.tries }, (_, attempt) => attempt) : [from.attempt]
-  const tries = candidatesIn(from).flatMap((cases) => attempts.map((attempt) => ({ cases, attempt })))
+  const tries = candidatesIn(from, search).flatMap((cases) => attempts.map((attempt) => ({ cases, attempt })))
   const sightings: Array<Sighting> = []
   const found = new AbortController()
   const playTry = async ({ attempt, cases }: (typeof tries)[number], signal: AbortSignal): Promise<void> => {

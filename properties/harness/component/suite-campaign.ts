@@ -168,7 +168,7 @@ export class SuiteCampaign {
 
   async #playTurn(turn: Turn, signal: AbortSignal): Promise<void> {
     const delay_ms = this.#delay_ms
-    if (turn.attempt > 0 && turn.cases.every((one) => this.#failures.failed.has(one))) return
+    if (turn.attempt > 0 && this.#hasShownEnough(turn.cases)) return
     const announce = (broken: Broken): void => this.#failures.announce(turn.cases, broken)
     const outcome = await this.#playCases(turn, signal, announce).catch((error: unknown) => this.#recover(turn, error))
     if (outcome === undefined) return
@@ -179,6 +179,15 @@ export class SuiteCampaign {
     if (!isRepeated) await this.#judge(turn, outcome)
     if (outcome.violations.length === 0) this.#removeFiles([outcome])
     this.#showProgress()
+  }
+
+  /** --repeat ends once the cases have all failed, or have met the race that it looks for. */
+  #hasShownEnough(cases: ReadonlyArray<Case>): boolean {
+    const { failed, shared } = this.#failures
+    if (cases.every((one) => failed.has(one))) return true
+    const hasMetRace = ({ owner }: Sighting): boolean =>
+      owner !== undefined && cases.includes(owner) && this.#results.get(owner)?.status === "passed"
+    return cases.length > 1 && shared.unexplained.flat().some(hasMetRace)
   }
 
   /** Keeps the trace and the log of a run only if a failure has them. */

@@ -138,7 +138,8 @@ export class SuiteFailures {
       return sighting ?? (outcome.isInterrupted ? "void" : "held")
     }
     const isRealTime = this.#plan.cast.clock === "real"
-    const search = { play, isRealTime, width: replays.width, budget_ms: this.#budget_ms, signal }
+    const failsAlone = (one: Case): boolean => this.failed.has(one)
+    const search = { play, failsAlone, isRealTime, width: replays.width, budget_ms: this.#budget_ms, signal }
     const { sighting, ...found } = await smallestSet(sightings[0]!, search)
     const { attempt, broken, cases, outcome, owner = cases[0]! } = sighting
     if (cases.length === 1) this.failed.set(owner, broken)
