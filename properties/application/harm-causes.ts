@@ -29,7 +29,9 @@ export const lossText = ({ before = 0, nodes = [], ready = 0, subject }: Harm, s
 
 interface Failures {
   readonly text: string
-  count: number
+  readonly first_ms: number
+  /** Clients send more requests around a change, so time says more than their number. */
+  lasted_ms: number
 }
 
 export class HarmCauses {
@@ -60,16 +62,20 @@ export class HarmCauses {
   #onFailure(subject: string, request: Request): void {
     const groups = this.#failures.get(subject) ?? new Map<string, Failures>()
     const key = `${request.end?.type} ${request.backend?.ip}`
-    const group = groups.get(key) ?? { text: `a request ${failureText(request, this.#measured.state)}`, count: 0 }
-    group.count++
+    const group = groups.get(key) ?? {
+      text: `a request ${failureText(request, this.#measured.state)}`,
+      first_ms: request.at_ms,
+      lasted_ms: 0
+    }
+    group.lasted_ms = request.at_ms - group.first_ms
     this.#failures.set(subject, groups.set(key, group))
   }
 
-  /** By subject. A Service has its most frequent failure, and a workload the reason why it is stuck, if it is. */
+  /** By subject. A Service has the failure that lasted longest, and a workload the reason why it is stuck, if it is. */
   get all(): ReadonlyMap<string, string> {
     const ofServices = [...this.#failures].map(([subject, groups]) => {
-      const [commonest] = [...groups.values()].toSorted((a, b) => b.count - a.count)
-      return [subject, commonest!.text] as const
+      const [longest] = [...groups.values()].toSorted((a, b) => b.lasted_ms - a.lasted_ms)
+      return [subject, longest!.text] as const
     })
     return new Map([...ofServices, ...this.#ofWorkloads, ...this.#stuck])
   }

@@ -100,7 +100,7 @@ export const resilienceTable = (rows: ReadonlyArray<Row>, isVerbose: boolean): R
       cells: columns.map((condition) => cellOf(under[condition]))
     })),
     worst: worstCells(rows).map(({ cause, columns: harmed, requirement, subject }) => ({
-      title: `${labelOf(subject)}, ${harmed.map((condition) => headings[condition]).join(" and ")}`,
+      title: `${labelOf(subject)}, ${new Intl.ListFormat("en").format(harmed.map((condition) => headings[condition]))}`,
       // The scheduler appends why preemption does not help.
       cause: cause.replace(/\.?(?: no new claims to deallocate,)? preemption: .*|\.$/, ""),
       flag: `--expect ${requirement}:${harmed.join(",")}`
