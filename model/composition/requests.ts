@@ -3,6 +3,7 @@
  * Source: apiserver pkg/registry/generic/registry/store.go Create, Update, Delete; registry/core/pod/strategy.go
  *         CheckGracefulDelete; storage.go BindingREST; plugin/pkg/admission/defaulttolerationseconds, v1.36.
  * Deviates: The search validates no object, and one request may write both the spec and the status.
+ * Deviates: A binding adds no condition PodScheduled.
  * Deviates: The generation stays 1. A change of the spec sets status.observedGeneration to 0 instead.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
@@ -65,6 +66,8 @@ export type Request =
       readonly verb: "delete"
       readonly target: Stored
       readonly isForced?: boolean
+      /** An eviction also gives the pod the condition DisruptionTarget. */
+      readonly isEviction?: boolean
       readonly preconditions?: Preconditions | undefined
     }
 
@@ -126,6 +129,13 @@ const deleted = (object: Stored, isForced: boolean): Stored | undefined => {
   return unlessReleased(patched(object, { metadata: { deletionTimestamp: time, deletionGracePeriodSeconds } }))
 }
 
+const evicted = (pod: Pod): Pod => {
+  const { conditions = [] } = pod.status
+  if (conditions.some(({ type }) => type === "DisruptionTarget")) return pod
+  const condition = { type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI" }
+  return patched(pod, { status: { conditions: [...conditions, condition] } })
+}
+
 const meets = (stored: Stored, { resourceVersion, uid }: Preconditions = {}): boolean =>
   (uid === undefined || uid === stored.metadata.uid) &&
   (resourceVersion === undefined || resourceVersion === versionOf(stored, 0))
@@ -176,7 +186,8 @@ export const apply = (stored: Stored | undefined, request: Request): Result => {
     case "bind":
       return bound(stored as Pod, request)
     case "delete":
-      return meets(stored, request.preconditions) ? stores(deleted(stored, request.isForced === true)) : refused
+      if (!meets(stored, request.preconditions)) return refused
+      return stores(deleted(request.isEviction === true ? evicted(stored as Pod) : stored, request.isForced === true))
     default:
       throw new Error(
         `a request has the verb ${(request as Request).verb}; expected create, update, patch, bind or delete`

@@ -37,7 +37,9 @@ const refuseStoredVersion = (written: object): void => {
 const evictionIn = (stored: Observed, { preconditions, target }: Write & { type: "evict" }): ReadonlyArray<Request> => {
   const pod = stored.pods.named(keyOf(target))
   const requests = pod !== undefined && isActive(pod) ? evictionOf(stored, pod) : [{ verb: "delete", target } as const]
-  return requests.map((request) => (request.verb === "delete" ? { ...request, preconditions } : request))
+  return requests.map((request) =>
+    request.verb === "delete" ? { ...request, isEviction: true, preconditions } : request
+  )
 }
 
 const requestsFor = (stored: Observed, write: Write): ReadonlyArray<Request> => {

@@ -54,8 +54,10 @@ const requests = {
     const type = target.kind === "Pod" ? "evict" : "delete"
     return { type, target, preconditions: preconditionsOf(target, value) }
   },
-  run: (target, value) => {
-    const status = { phase: "Running", conditions: [{ type: "Ready", status: value > 0 ? "True" : "False" }] }
+  // The message makes it a write in both stores, although only the API server adds PodScheduled to the conditions.
+  run: (target, value, _, index) => {
+    const conditions = [{ type: "Ready", status: value > 0 ? "True" : "False" }]
+    const status = { phase: "Running", conditions, message: `${index}` }
     return { type: "patch", target, parts: target.kind === "Pod" ? { status } : labelled(value) }
   },
   allow: (_, value) => {
@@ -96,7 +98,9 @@ const searchAnswers = ({ object, of }, operations) => {
     on: {
       send: {
         actions: [
-          emit(({ context: { next, read } }) => requests[operations[next].verb](read, operations[next].value, object)),
+          emit(({ context: { next, read } }) =>
+            requests[operations[next].verb](read, operations[next].value, object, next)
+          ),
           assign({ next: ({ context }) => context.next + 1, response: "accepted" })
         ]
       },
@@ -119,11 +123,13 @@ const simulatedAnswers = ({ object }, operations) => {
   const play = (simulation) =>
     Effect.gen(function* () {
       let read = object
-      for (const { value, verb } of operations) {
-        const response = yield* request(simulation, requests[verb](read, value, object))
+      for (const [index, { value, verb }] of operations.entries()) {
+        const response = yield* request(simulation, requests[verb](read, value, object, index))
         read = response.object ?? read
         const stored = simulation.committed.named(object.kind, `default/${object.metadata.name}`)
-        answers.push(`${verb}: ${response.message ?? response.type}; ${summaryOf(stored)}`)
+        // The client repeats an eviction that is refused with Retry-After, until it times out.
+        const isRepeated = verb === "evict" && response.message === "unreachable"
+        answers.push(`${verb}: ${isRepeated ? "refused" : (response.message ?? response.type)}; ${summaryOf(stored)}`)
       }
     })
   const scope = scopeOf({ object }, [])
@@ -137,7 +143,7 @@ it("the search's store answers as the simulated API server does", () => {
   const seed = Number(process.env.PLIMSOLL_SEED ?? 1)
   const seen = new Set()
   for (const input of fc.sample(fc.noBias(inputs), { seed, numRuns: Number(process.env.PLIMSOLL_CASES ?? 60) })) {
-    // The simulator's client retries an eviction until it times out, as long as the PDB has no status.
+    // Until the PDB has a status, each eviction would take the client's whole timeout.
     const operations = [{ verb: "get" }, { verb: "allow", value: 0 }, ...input.operations]
     const answers = searchAnswers(samples[input.sample], operations)
     expect(answers, JSON.stringify(input)).toEqual(simulatedAnswers(samples[input.sample], operations))
