@@ -10,7 +10,7 @@ const integration = tests("*.integration.test.ts")
 const ofCommands = [
   "cli/{*,library/*}",
   "{component,controller,serve,store,model-check}/*",
-  "manifests/{application,application/*,scenario,values/*}",
+  "manifests/{application,application/*,forecast/forecast,scenario,values/*}",
   "judge/{evidence,check/cluster-release,check/coverage,check/inputs,history/judge}",
   "spec/{spec,site}",
   "external/server/*",
@@ -33,7 +33,7 @@ const simulations = [
   "properties/framework/{required-events,specification/watch}.test.ts",
   "properties/harness/judge/{check,history/linearizability,read/parsers}.test.ts",
   "properties/harness/judge/check/{audit,removal,unfinished,zero-values}.test.ts",
-  "properties/harness/manifests/search/reductions.test.ts",
+  "properties/harness/manifests/{forecast/comparison,search/reductions}.test.ts",
   "properties/harness/engine/check/conformance/{charts,recorded}.test.ts",
   "properties/harness/engine/generators/{corpus,*.integration}.test.ts",
   "properties/harness/engine/run/{event-triggers,simulator-version}.test.ts",

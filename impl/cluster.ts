@@ -32,9 +32,12 @@ import type { Line } from "#model/events.ts"
 import { servedResources } from "#model/kinds/catalogue.ts"
 import { uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
 import { heartbeatsEvery } from "#model/objects/heartbeats.ts"
-import type { Taint } from "#model/objects/node.ts"
+import type { Node, Taint } from "#model/objects/node.ts"
 import type { ProgramRules } from "#model/objects/programs/settings.ts"
 import type { NodeLimits } from "#model/events/node-limits.ts"
+import { idleControllers, Restored } from "#impl/snapshot.ts"
+import type { Snapshot } from "#model/events/snapshot.ts"
+import { epoch_ms } from "#model/limits.ts"
 
 export interface WorkerConfig {
   readonly name: string
@@ -109,6 +112,8 @@ export interface Topology {
   readonly rootCertificate?: string
   /** The Services, as "NAME.NAMESPACE.svc:PORT", whose webhooks are called outside the simulator. */
   readonly webhookHosts?: ReadonlyArray<string>
+  /** The state from which the cluster starts. It needs the abstract store, and its Nodes are the workers. */
+  readonly snapshot?: Snapshot
 }
 
 /** Override points for planted bugs, by component. */
@@ -147,6 +152,10 @@ export interface Options {
 
 export interface Cluster {
   readonly world: World
+  /** Present if the topology has a snapshot. */
+  readonly restored?: Restored | undefined
+  /** Starts a worker that is like the one of this Node. */
+  readonly addSuccessor: (old: Node, name: string) => void
 }
 
 const times = (count: number): ReadonlyArray<number> => Array.from({ length: count }, (_, i) => i)
@@ -163,10 +172,14 @@ export const disabledAdmissionPluginsOf = (
   { disabledAdmissionPlugins, programs }: Pick<Topology, "disabledAdmissionPlugins" | "programs">
 ): ReadonlyArray<string> => disabledAdmissionPlugins ?? (programs === undefined ? ["Priority"] : [])
 
-const addStore = (world: World, members: ReadonlyArray<string>, topology: Topology, parts: Parts): void => {
+const addStore = (
+  world: World, members: ReadonlyArray<string>, topology: Topology, parts: Parts, restored: Restored | undefined
+): void => {
   const { etcdSnapshotCatchUpEntries: catchUpEntries, etcdSnapshotCount: snapshotCount, store } = topology
   const watchBatch = topology.etcdWatchBatch
-  const endpoint = store && abstractEndpoint.program(new AbstractStore(parts.etcd), world.quorum(members), watchBatch)
+  const abstract = store && new AbstractStore(parts.etcd)
+  const empty = abstract && abstractEndpoint.program(abstract, world.quorum(members), watchBatch)
+  const endpoint = restored?.intoStore(abstract!, empty!) ?? empty
   for (const [i, id] of members.entries()) {
     const program = endpoint ?? etcd.program({ members, id, snapshotCount, catchUpEntries, watchBatch }, parts.etcd)
     world.addProcess({ name: id, machine: `cp-${i}`, program })
@@ -176,7 +189,8 @@ const addStore = (world: World, members: ReadonlyArray<string>, topology: Topolo
 const elects = ({ leaderElect = true }: Topology, instances: number): boolean => leaderElect || instances > 1
 
 const addControlPlane = (
-  world: World, topology: Topology, parts: Parts, webhooks: Pick<Options, "serviceWebhooks" | "webhookPort">
+  world: World, topology: Topology, parts: Parts, webhooks: Pick<Options, "serviceWebhooks" | "webhookPort">,
+  restored: Restored | undefined
 ): void => {
   const members = times(topology.etcds).map((i) => `etcd/${i}`)
   const { hasStorage = false, serviceRange } = topology
@@ -185,7 +199,7 @@ const addControlPlane = (
   for (const i of times(machines)) {
     world.addMachine({ name: `cp-${i}`, role: "control-plane", capacity: controlPlaneCapacity, labels: {} })
   }
-  if (!replaces(topology.replaced, "etcd")) addStore(world, members, topology, parts)
+  if (!replaces(topology.replaced, "etcd")) addStore(world, members, topology, parts, restored)
   const isReal = replaces(topology.replaced, "api-server")
   for (const i of times(isReal ? 0 : topology.apiServers)) {
     world.addProcess({
@@ -207,6 +221,7 @@ const addControlPlane = (
       program: topology.events === true ? withEvents("kube-scheduler", program) : program })
   }
   const controllers = controllersOf(world, topology, parts)
+    .filter(({ name }) => restored === undefined || !idleControllers.includes(name))
   const { controllerRequests_per_s: rate_per_s } = topology
   const limitConfig = rate_per_s === undefined ? {} : { rateLimit: { rate_per_s, burst: rate_per_s } }
   const leaderElect = elects(topology, topology.controllerManagers)
@@ -264,24 +279,33 @@ const addWorker = (
 
 /** Builds the simulation. `cluster.world.start()` starts it. */
 export const build = (
-  { topology, parts = {}, serviceWebhooks, webhookPort, controllers = [], agentRelay, ...options }: Options
+  { topology, parts: given = {}, serviceWebhooks, webhookPort, controllers = [], agentRelay, ...options }: Options
 ): Cluster => {
+  const { nodeHeartbeat_s, snapshot } = topology
+  const restored = snapshot && new Restored(snapshot, topology.epoch_ms ?? epoch_ms, heartbeatsEvery(nodeHeartbeat_s))
+  const parts = restored === undefined ? given : { ...restored.parts, ...given }
   const hardware = parts.hardware === undefined ? {} : { hardware: parts.hardware }
   const world = new World({ ...options, groundTruth, ...hardware, hasFastPulls: topology.hasFastPulls,
     hasEveryImage: topology.programs !== undefined,
     program: parts.program, epoch_ms: topology.epoch_ms, assumedServices: serviceWebhooks?.assumed })
   world.chance.causesFailures = topology.nodeLimits?.isReliable !== true
-  addControlPlane(world, topology, parts, { serviceWebhooks, webhookPort })
+  addControlPlane(world, topology, parts, { serviceWebhooks, webhookPort }, restored)
   for (const hosted of controllers) {
     world.addProcess({ name: processOf(hosted.controller.name), machine: "cp-0",
       program: customController.program(hosted) })
   }
   const { cloud, workers } = topology
-  for (const worker of workers) addWorker(world, worker, parts, topology, agentRelay)
+  if (restored !== undefined) restored.addTo(world)
+  else for (const worker of workers) addWorker(world, worker, parts, topology, agentRelay)
   if (cloud !== undefined) {
     addCloud(world, topology.controllerManagers, cloud, workers, (name, template) =>
       addWorker(world, { ...template, name }, parts, topology, agentRelay), parts.cloud, topology.addonsElect,
       replaces(topology.replaced, "cloud-controller-manager"))
   }
-  return { world }
+  const addSuccessor = (old: Node, name: string): void => {
+    if (restored !== undefined) restored.addSuccessor(world, old, name)
+    else addWorker(world, { ...workers.find((worker) => worker.name === old.metadata.name)!, name }, parts, topology)
+    world.machines.get(name)!.hardware.host.switchOn()
+  }
+  return { world, restored, addSuccessor }
 }

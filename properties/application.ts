@@ -7,7 +7,7 @@ import { acceptedSubjects, followsFrom, isAccepted, type PropertyProblem } from 
 import { idleAutoscalers } from "#properties/application/autoscalers.ts"
 import { unfinishedJobs, unstartedJobs } from "#properties/application/jobs.ts"
 import {
-  emptyServices, missingReplicas, type Now, recentChanges, unfinishedDrains,
+  emptyServices, type Findings, missingReplicas, type Now, recentChanges, unfinishedDrains,
   unfinishedRollouts, unreadyPods, unscheduledPods, violationOf
 } from "#properties/application/problems.ts"
 import { PastCases } from "#properties/application/past-cases.ts"
@@ -46,9 +46,12 @@ const checks = [
 export const propertyIds: ReadonlyArray<string> = [...checks.map(([id]) => id), "app.step-succeeds",
   ...upgradePropertyIds, ...requirementNames.map((name) => `app.${name}`)]
 
+const newFindings = (id: string, find: (now: Now) => Findings, now: Now): Findings =>
+  find(now).filter((found) => found === undefined || !isAccepted(now.state.preexisting, id, found.subject))
+
 function* allProblemsOf(now: Now): Generator<PropertyProblem> {
   for (const [id, , find] of checks) {
-    for (const problem of find(now)) if (problem !== undefined) yield { ...problem, id }
+    for (const problem of newFindings(id, find, now)) if (problem !== undefined) yield { ...problem, id }
   }
 }
 
@@ -100,7 +103,7 @@ export const applicationProperties = (
     const past = history.part(PastCases)
     return { holds: () => {
       const now = { state, at_ms: history.at_ms, uncheckedServices }
-      const all = find(now)
+      const all = newFindings(id, find, now)
       const ignored = acceptedNow(now, all.some(Boolean) ? accepted : [])
       const findings = all.filter((found) => found === undefined || !followsFrom(found, ignored))
       const problem = findings.find((found) => found !== undefined)

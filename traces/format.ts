@@ -12,7 +12,8 @@ import { isEarlyEvent } from "#traces/early-shape.ts"
  * Format 2 added `simulator`, `broke.id` and `broke.says` to the header. Format 3 added `omittedEvents`, and optional
  * fields of events and inputs. Format 4 added the request of a commit, the sync of a request, the events `liveRead.*`
  * and `cloudCall.*`, `broke.obligation.repaired_ms` and `source`. Format 5 added `placeOf` to the steps of an input.
- * Format 6 added `broke.objects`. Format 7 added the step `request` and a script's `deadlines_ms`. All are read.
+ * Format 6 added `broke.objects`. Format 7 added `isInputOnly`, snapshots, a program's `release`, the steps `request`
+ * and `replaceNodes`, and a script's `deadlines_ms` and `sought`. All are read.
  */
 export const formatVersion = 7
 
@@ -65,10 +66,15 @@ export const Header = Schema.Struct({
   })),
   /** Present if the file has no events: the number and the SHA-256 of the lines that a run of `input` writes. */
   omittedEvents: Schema.optionalKey(Schema.Struct({ count: Schema.Number, sha256: Schema.String })),
+  /** True if the file has neither events nor their digest. The simulator computes them from the input. */
+  isInputOnly: Schema.optionalKey(Schema.Boolean),
   /** The run's input: seed, topology, options, operations, faults and choices. Absent in an external trace. */
   input: Schema.optionalKey(Schema.Unknown)
 })
 export type Header = typeof Header.Type
+
+export const omitsEvents = ({ isInputOnly, omittedEvents }: Header): boolean =>
+  isInputOnly === true || omittedEvents !== undefined
 
 export const Footer = Schema.Struct({
   plimsoll: Schema.Literal("end"),

@@ -9,6 +9,8 @@ import type { ApiObject } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 
 export const defaultParts = {
+  /** A new object as the admission plugins receive it. */
+  mutated: (object: ApiObject): ApiObject => object,
   /** What a list with resourceVersion 0 returns. */
   listAnyAge: (cache: WatchCache, selector: Selector): ReadonlyArray<ApiObject> => cache.list(selector),
   /** Whether the cache has reached the revision that a reader requires. */

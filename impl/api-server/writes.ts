@@ -121,7 +121,7 @@ const insert = (
         : webhooks.check({ object: unstored(prepared.object), old: undefined }, ["validating"]).pipe(
           Effect.andThen(() => webhooks.inStorageVersion(prepared.object)), Effect.flatMap(put))
     }
-    const byPlugins = context.admission.create(resource, object, deadline_ms)
+    const byPlugins = context.admission.create(resource, context.parts.mutated(object), deadline_ms)
     const mutated = webhooks === undefined ? byPlugins : Effect.flatMap(byPlugins, mutate)
     const created = mutated.pipe(Effect.flatMap((admitted) =>
       isKind(admitted, "Service") ? context.services.writing(admitted, undefined, { deadline_ms, dryRun }, store)

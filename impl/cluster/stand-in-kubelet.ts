@@ -4,26 +4,15 @@
  */
 import { Effect } from "effect"
 import * as client from "#impl/client.ts"
-import { type ApiError, reasonOf } from "#impl/client/errors.ts"
+import { untilAnswered } from "#impl/client/until-answered.ts"
 import * as informer from "#impl/informer.ts"
 import { Draws, Machine, Process } from "#impl/ports.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { timeOf } from "#model/objects/time.ts"
 
-const retry_ms = 500
-const finalReasons: ReadonlySet<string> = new Set(["NotFound", "Conflict", "AlreadyExists", "Invalid"])
 /** The share of pods that fail. */
 const failingShare = 0.1
-
-const untilAnswered = (request: () => Effect.Effect<unknown, ApiError>): Effect.Effect<void> =>
-  Effect.gen(function* () {
-    for (;;) {
-      const result = yield* Effect.result(request())
-      if (result._tag === "Success" || finalReasons.has(reasonOf(result.failure))) return
-      yield* Effect.sleep(retry_ms)
-    }
-  })
 
 const maintainNode = (api: client.Client["Service"], nodes: informer.Informer<Node>) =>
   Effect.gen(function* () {

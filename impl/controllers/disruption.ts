@@ -24,10 +24,11 @@ import { equal } from "#model/objects/equality.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
 import {
-  covers, type PodDisruptionBudget as Budget, withDisruptionAllowed
+  type PodDisruptionBudget as Budget, withDisruptionAllowed
 } from "#model/objects/pod-disruption-budget.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { millisOf, timeOf } from "#model/objects/time.ts"
+import * as selection from "#impl/controllers/disruption/selection.ts"
 
 type View = Informers["Service"]
 type Status = Budget["status"]
@@ -37,8 +38,11 @@ export interface Parts extends kit.Parts {
   readonly report: (
     sync: Sync<"poddisruptionbudgets">, status: Status, client: Services["client"]
   ) => Effect.Effect<unknown, ApiError>
+  /** The scale of an owner that the store lacks or that is not simulated, as in a cluster from a snapshot. */
+  readonly assumedScale: (uid: string) => number | undefined
 }
-type SyncInput = Seen<"poddisruptionbudgets", never, Pick<Parts, "report">>
+type OwnParts = Pick<Parts, "assumedScale" | "report">
+type SyncInput = Seen<"poddisruptionbudgets", never, OwnParts>
 
 const act = (
   sync: Sync<"poddisruptionbudgets">, { object: budget, parts, view, wall_ms }: SyncInput, { client }: Services
@@ -56,23 +60,17 @@ const act = (
       : Effect.as(report(withDisruptionAllowed({ ...budget.status, disruptionsAllowed: 0 }, wall_ms,
         error._tag === "Uncounted" ? error.message : messageOf(error))), undefined)
   return Effect.gen(function* () {
-    const pods: Array<Pod> = []
-    for (const pod of view.of("pods").values()) if (covers(budget, pod.metadata)) pods.push(pod)
-    const expected = needsScale(budget) ? yield* scaleOf(pods, view, client) : pods.length
+    const pods = selection.podsOf(view, budget)
+    const expected = needsScale(budget) ? yield* scaleOf(pods, view, client, parts.assumedScale) : pods.length
     const { again_ms, status } = computeStatus(budget, pods, expected, wall_ms)
     yield* report(status)
     return again_ms
   }).pipe(Effect.catch(failSafe))
 }
 
-/** The keys of the PodDisruptionBudgets that cover these pods. Most clusters have none at all. */
-const budgetsOf = (view: View, ...pods: ReadonlyArray<Parameters<typeof covers>[1] | undefined>): Array<string> => {
-  const keys: Array<string> = []
-  for (const budget of view.of("poddisruptionbudgets").values()) {
-    if (pods.some((pod) => pod !== undefined && covers(budget, pod))) keys.push(keyOf(budget))
-  }
-  return keys
-}
+/** The keys of the PodDisruptionBudgets that cover these pods. */
+const budgetsOf = (view: View, ...pods: ReadonlyArray<selection.Labelled | undefined>): Array<string> =>
+  selection.budgetsOf(view, pods.filter((pod) => pod !== undefined)).map(keyOf)
 /** The PodDisruptionBudgets that cover the pod template, if spec.replicas has changed. */
 const budgetsIfScaled =
   (view: View, current: Deployment | ReplicaSet, before: typeof current | undefined): Array<string> => {
@@ -80,14 +78,14 @@ const budgetsIfScaled =
   return replicas === before?.spec.replicas ? [] : budgetsOf(view, { ...template.metadata, namespace })
 }
 
-const budgets = make<"poddisruptionbudgets", never, Pick<Parts, "report">>("disruption-controller", {
+const budgets = make<"poddisruptionbudgets", never, OwnParts>("disruption-controller", {
   queue: "disruption", of: "poddisruptionbudgets", workers: limits.workers,
   also: {
     pods: (pod, view, _, before) => budgetsOf(view, pod.metadata, before?.metadata),
     replicasets: (set, view, _, before) => budgetsIfScaled(view, set, before),
     deployments: (one, view, _, before) => budgetsIfScaled(view, one, before)
   },
-  parts: { report: (sync, status) => sync.put(status) }, act
+  parts: { report: (sync, status) => sync.put(status), assumedScale: () => undefined }, act
 })
 
 /** The DisruptionTarget condition of a pod that is still active, unless the kubelet set it and will act on it. */

@@ -35,13 +35,16 @@ const deletionsName = "garbage_collector_attempt_to_delete"
 const orphaningsName = "garbage_collector_attempt_to_orphan"
 
 export interface Parts extends graph.Parts, requests.Parts {
+  /** True for the uid of an owner that exists although the store lacks it, as in a cluster from a snapshot. */
+  readonly isAssumed: (uid: string) => boolean
   /** Removes the owner's reference from its dependents (`strip`), then its orphan finalizer (`release`). */
   readonly orphan: (
     strip: Effect.Effect<void, Failure>, release: Effect.Effect<void, Failure>
   ) => Effect.Effect<void, Failure>
 }
 export const defaultParts: Parts = {
-  ...graph.defaultParts, ...requests.defaultParts, orphan: (strip, release) => Effect.andThen(strip, release)
+  ...graph.defaultParts, ...requests.defaultParts, orphan: (strip, release) => Effect.andThen(strip, release),
+  isAssumed: () => false
 }
 
 /** Requeues a virtual node although nothing failed: an informer may observe the object in the meantime. */
@@ -132,6 +135,7 @@ class Collector {
   readonly attemptToDelete = (uid: string): Effect.Effect<void, Failure | StillVirtual> => Effect.suspend(() => {
     const node = this.#graph.get(uid)
     if (node === undefined || (node.isBeingDeleted && !node.isDeletingDependents)) return Effect.void
+    if (this.#parts.isAssumed(uid)) return Effect.void
     return inSync(this.#factsOf(deletionsName, uid), Effect.gen({ self: this }, function*() {
       const { identity } = node
       const latest = yield* this.#requests.live(identity)
@@ -207,6 +211,10 @@ class Collector {
     return Effect.gen({ self: this }, function*() {
       const owners: Owners = { solid: [], dangling: [], waiting: [] }
       for (const reference of references) {
+        if (this.#parts.isAssumed(reference.uid)) {
+          owners.solid.push(reference)
+          continue
+        }
         const identity = ownerIdentity(this.#mapper, reference, namespace)
         const owner = this.#absent.has(identity) ? undefined : yield* this.#requests.live(identity)
         if (owner === undefined) this.#absent.add(identity)

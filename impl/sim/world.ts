@@ -22,7 +22,7 @@ import { quorumOf } from "#impl/sim/quorum.ts"
 import { Registry } from "#impl/sim/registry.ts"
 import { SimStorage } from "#impl/sim/storage.ts"
 import type { Surroundings } from "#impl/sim/surroundings.ts"
-import type { Event, Line } from "#model/events.ts"
+import type { Event, Line, StoreChange } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import { epoch_ms } from "#model/limits.ts"
 
@@ -153,8 +153,13 @@ export class World {
       now_ms: () => this.now_ms, isUp: (machine) => this.machines.get(machine)?.isOnline === true,
       wrote: (reader, event) => this.wrote("run.metrics", reader, event, "served")
     })
-    this.#surroundings.lines.onCommit.push((change) => metrics.committed(change))
+    this.onCommit((change) => metrics.committed(change))
     return metrics
+  }
+
+  /** The receiver gets each committed change once. */
+  onCommit(receive: (change: StoreChange) => void): void {
+    this.#surroundings.lines.onCommit.push(receive)
   }
 
   // Execution.

@@ -71,7 +71,14 @@ const operatorSteps = [
   /** Taints the node with PreferNoSchedule, so that new pods go to another node if one fits. */
   Schema.Struct({ type: Schema.tag("avoid"), ...node, ...placed }),
   /** Drains, reboots and uncordons one node after the other. The next step begins at once. */
-  Schema.Struct({ type: Schema.tag("upgrade"), nodes: Schema.Array(Schema.String), ...blocking })
+  Schema.Struct({ type: Schema.tag("upgrade"), nodes: Schema.Array(Schema.String), ...blocking }),
+  /**
+   * Drains the nodes, `parallel` at a time, and replaces each with a new one. The cluster has up to `surge` more nodes
+   * meanwhile. If `surge` is 0, each node is rebooted instead. A blocked drain fails the step, unless `force` is set:
+   * the step then deletes the pods that are left.
+   */
+  Schema.Struct({ type: Schema.tag("replaceNodes"), nodes: Schema.Array(Schema.String), surge: Schema.Int,
+    parallel: Schema.Int, force: optional(Schema.Boolean) })
 ] as const
 
 const faultSteps = [
@@ -97,9 +104,10 @@ const waitingSteps = [
   Schema.Struct({ type: Schema.tag("advance"), by_ms: Schema.Number }),
   /**
    * Waits for the steps that still go on, and until the application has no problem on the nodes that work. It gives up
-   * after the script's deadline with the outcome "unsettled", which is no failure.
+   * after the script's deadline with the outcome "unsettled", which is no failure. With `untilQuiet`, it waits only
+   * until no pod changes any more.
    */
-  Schema.Struct({ type: Schema.tag("settle") }),
+  Schema.Struct({ type: Schema.tag("settle"), untilQuiet: optional(Schema.Boolean) }),
   /** Waits for a CEL expression (`until`), or as `kubectl wait --for` does. It fails after `timeout_ms`. */
   Schema.Struct({ type: Schema.tag("wait"), ...selecting, until: optional(Schema.String),
     for: optional(Schema.String), timeout_ms: Schema.Number }),
@@ -164,6 +172,8 @@ export const Script = Schema.Struct({
   uncheckedServices: optional(Schema.Array(Schema.String)),
   /** The run neither reports nor waits for these violations and their consequences. */
   accepted: optional(Schema.Array(Accepted)),
+  /** Present in the run of one finding of a forecast. Only this violation is checked, and it is not forced past. */
+  sought: optional(Accepted),
   /** Kubernetes' own properties and the charts are checked too. */
   checksCluster: optional(Schema.Boolean),
   /** A real controller takes part. Each step, also step 0, begins at an external input, and step 0 does not wait. */
@@ -186,13 +196,21 @@ export const StepEvent = [
     field: optional(Schema.String) }),
   /** A drain waits for this pod, "<namespace>/<name>". */
   Schema.Struct({ type: Schema.tag("step.blocked"), node: Schema.String, pod: Schema.String, message: Schema.String }),
+  /** A `replaceNodes` step has reached this stage with a node. A blocked drain names its pods, as in `step.blocked`. */
+  Schema.Struct({ type: Schema.tag("step.progressed"), node: Schema.String,
+    stage: Schema.Literals(["draining", "blocked", "drained", "replaced"]),
+    pods: optional(Schema.Array(Schema.String)) }),
   /** The operator deleted a pod to get past a known defect of Kubernetes. `reference` names the upstream report. */
   Schema.Struct({ type: Schema.tag("step.workedAround"), subject: Schema.String, pod: Schema.String,
     reference: Schema.String }),
-  /** The step is over, with this `outcome`. `unexercised` says why it asserted nothing. */
+  /**
+   * The step is over, with this `outcome`. `unexercised` says why it asserted nothing. In a run from a snapshot, step 0
+   * lists the problems that the cluster has by itself under `preexisting`.
+   */
   Schema.Struct({ type: Schema.tag("step.ended"), outcome: Schema.Literals(["ok", "unsettled", "failed"]),
     message: optional(Schema.String), subject: optional(Schema.String), field: optional(Schema.String),
-    unexercised: optional(Schema.String), warnings: optional(Schema.Array(Warning)) })
+    unexercised: optional(Schema.String), warnings: optional(Schema.Array(Warning)),
+    preexisting: optional(Schema.Array(Accepted)) })
 ] as const
 
 /** Steering holds components back, so Kubernetes' own properties, which have deadlines, do not apply to such a run. */

@@ -73,7 +73,7 @@ const restarting = (pod: Pod, { lastState, name, restartCount }: ContainerStatus
   const { exitCode, reason } = lastState.terminated ?? {}
   const probe = state.failedProbe(pod, name, ["startup", "liveness"])
   const cause = probe !== undefined ? `its ${probe.kind} probe failed (${probe.why})`
-    : `it exited with ${exitCode} (${reason})`
+    : exitCode === undefined ? "it fails" : `it exited with ${exitCode} (${reason})`
   return { text: `keeps restarting: container ${name} has restarted ${restartCount} times, because ${cause}`,
     field: index < 0 ? "initContainers" : `containers[${index}]${probe === undefined ? "" : `.${probe.kind}Probe`}` }
 }

@@ -1,6 +1,6 @@
 /** The state of a user's application, built from a run's events: its objects, the lost nodes, and the open steps. */
 import type { Line } from "#model/events.ts"
-import type { Step } from "#model/events/steps.ts"
+import type { Accepted, Step } from "#model/events/steps.ts"
 import type { ApiObject, Objects } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isReady } from "#model/objects/pod/phase.ts"
@@ -15,10 +15,12 @@ import { machineOf } from "#properties/framework/faults.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import { locate } from "#model/kinds/catalogue.ts"
+import { machineOfNode } from "#model/events/snapshot.ts"
 
 const kept = ["pods", "replicasets", "deployments", "statefulsets", "daemonsets", "jobs", "cronjobs", "services",
   "endpointslices", "horizontalpodautoscalers", "poddisruptionbudgets", "persistentvolumeclaims", "nodes",
-  "secrets", "configmaps", "replicationcontrollers", "resourceclaims", "resourceclaimtemplates"] as const
+  "secrets", "configmaps", "replicationcontrollers", "resourceclaims", "resourceclaimtemplates",
+  "persistentvolumes"] as const
 type Kept = typeof kept[number]
 export const isKept = (resource: string | undefined): resource is Kept => kept.some((other) => other === resource)
 export const workloadResources =
@@ -59,6 +61,8 @@ export class ApplicationState {
   readonly needs = new Needs()
   /** The steps that have begun and not ended, by number. */
   readonly steps = new Map<string, OpenStep>()
+  /** The problems that a cluster from a snapshot has by itself. They are no violations. */
+  preexisting: ReadonlyArray<Accepted> = []
   /** The images that steps have set. */
   readonly newImages = new Set<string>()
   /** The last creation, deletion or restart of a pod that belongs to no Job, by workload. */
@@ -126,7 +130,9 @@ export class ApplicationState {
         const uid = this.#byName.get("pods")!.get(event.pod)?.metadata.uid
         return void this.steps.get(entity)?.blocked.set(event.pod, { ...event, uid })
       }
-      case "step.ended": return void this.steps.delete(entity)
+      case "step.ended":
+        this.preexisting = event.preexisting ?? this.preexisting
+        return void this.steps.delete(entity)
     }
   }
 
@@ -219,7 +225,9 @@ export class ApplicationState {
   }
   /** True for a node that is down or partitioned, whatever its Node object says. */
   isLost(node = ""): boolean {
-    return this.#down.has(node) || [...this.#partitioned.values()].some((nodes) => nodes.includes(node))
+    if (this.#down.size + this.#partitioned.size === 0) return false
+    const machine = machineOfNode(node)
+    return this.#down.has(machine) || [...this.#partitioned.values()].some((machines) => machines.includes(machine))
   }
   /** The ready pods that are not terminating, whose node is not lost, and that have all they need. */
   readyCount(workload: ApiObject): number {

@@ -70,6 +70,19 @@ export interface Resilience {
   readonly worst?: ReadonlyArray<{ readonly title: string; readonly cause: string; readonly flag: string }>
 }
 
+/** One drain of the upgrade of a snapshot. */
+export interface UpgradedNode {
+  readonly name: string
+  readonly zone: string
+  /** The time since the first drain began. */
+  readonly began: string
+  readonly took: string
+  readonly tone: "good" | "warn" | "bad"
+  readonly harms: ReadonlyArray<string>
+  /** The command that shows the cluster at the end of the drain. */
+  readonly command?: string | undefined
+}
+
 export interface CampaignData {
   /** The command that repeats the campaign. */
   readonly command: string
@@ -79,6 +92,7 @@ export interface CampaignData {
   readonly runs: number
   readonly failures: ReadonlyArray<Failure>
   readonly resilience?: Resilience | undefined
+  readonly upgrade?: ReadonlyArray<UpgradedNode> | undefined
   readonly charts?: ReadonlyArray<CoveredChart> | undefined
   /** The injected faults by kind. */
   readonly faults: Counts

@@ -59,7 +59,8 @@ const liveScale = (
 
 /** Returns the total scale. Pods without a controller are ignored. */
 export const scaleOf = (
-  pods: ReadonlyArray<Pod>, view: Informers["Service"], client: Client["Service"]
+  pods: ReadonlyArray<Pod>, view: Informers["Service"], client: Client["Service"],
+  assumedScale: (uid: string) => number | undefined
 ): Effect.Effect<number, ApiError | Uncounted> => Effect.gen(function* () {
   const scales = new Map<string, number>()
   const countedOwners = new Set<string>()
@@ -67,7 +68,9 @@ export const scaleOf = (
     const { metadata: { name, namespace } } = pod
     const reference = controllerOf(pod)
     if (reference === undefined || countedOwners.has(reference.uid)) continue
-    const scale = cachedScale(view, namespace, reference) ?? (yield* liveScale(client, namespace, reference))
+    const assumed = assumedScale(reference.uid)
+    const scale = assumed !== undefined ? { uid: reference.uid, replicas: assumed }
+      : cachedScale(view, namespace, reference) ?? (yield* liveScale(client, namespace, reference))
     if (scale === undefined) return yield* Effect.fail(new Uncounted(`found no controllers for pod "${name}"`))
     countedOwners.add(reference.uid)
     scales.set(scale.uid, scale.replicas)

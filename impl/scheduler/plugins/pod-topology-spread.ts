@@ -96,8 +96,16 @@ const systemDefaults: ReadonlyArray<Constraint> = [
 const setOf = ({ metadata }: Pod): string | undefined => metadata.ownerReferences
   ?.find(({ controller, kind }) => controller === true
     && (kind === "ReplicaSet" || kind === "ReplicationController" || kind === "StatefulSet"))?.uid
-const countPodsOfSet = (set: string, { pods }: NodeInfo): number =>
-  [...pods.values()].filter(({ pod }) => pod.metadata.deletionTimestamp === undefined && setOf(pod) === set).length
+/** This loop does not allocate, because it runs over all pods for each pod that is scheduled. */
+const countPodsOfSet = (set: string, { pods }: NodeInfo): number => {
+  let count = 0
+  for (const { pod } of pods.values()) {
+    const { deletionTimestamp, ownerReferences } = pod.metadata
+    const mayBelong = ownerReferences?.length !== 1 || ownerReferences[0]!.uid === set
+    if (mayBelong && deletionTimestamp === undefined && setOf(pod) === set) count++
+  }
+  return count
+}
 
 const score: Plugin["score"] = ({ pod }, feasible, { nodes, spreadsByDefault }) => {
   const set = spreadsByDefault === true && !pod.spec.topologySpreadConstraints?.length ? setOf(pod) : undefined

@@ -31,6 +31,7 @@ const text = (name: string, description: string) => optional(Flag.String(name), 
 const flags = {
   out: Flag.String("out").pipe(Flag.withDescription("File to write; gzipped if its name ends in .gz")),
   for: text("for", "Duration, such as 90s, 10m or 1h30m (default: until Ctrl-C)"),
+  snapshot: toggle("snapshot", "Only list the cluster, with all that check -f needs to forecast a node upgrade"),
   kubeconfig: text("kubeconfig",
     "Path of the kubeconfig (default: $KUBECONFIG, ~/.kube/config, or the pod's service account)"),
   context: text("context", "Context of the kubeconfig (default: its current context)"),
@@ -64,7 +65,7 @@ const recordWith = async (given: Values<typeof flags>, signal: AbortSignal): Pro
   try {
     return await recorder.record({
       kubeconfig, context, namespace, out, scenario, why, keepContents, flags: given.flag, by: `plimsoll ${version}`,
-      resources: namesIn(resources), also: namesIn(given.also ?? "")
+      resources: namesIn(resources), also: namesIn(given.also ?? ""), isSnapshot: given.snapshot
     }, {
       host: {
         env: process.env, home: process.env["HOME"] || homedir(), isInteractive: isatty(0),

@@ -53,6 +53,7 @@ const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> 
   manifests: async () => (await import("#properties/harness/dev/bench/manifests.ts")).manifestsBench(manifests, base),
   controller: async () => (await import("#properties/harness/dev/bench/controller.ts")).controllerBench(base!),
   polling: async () => (await import("#properties/harness/dev/bench/controller.ts")).pollingBench(),
+  forecast: async () => (await import("#properties/harness/dev/bench/forecast.ts")).forecastBench(resolve(base!)),
   layer: async () => (await import("#properties/harness/dev/bench/layer.ts")).layerBench(),
   etcd: async () => (await import("#properties/harness/dev/bench/etcd.ts")).etcdBench(),
   kubelet: async () =>
@@ -89,7 +90,8 @@ if (only?.startsWith("openb") === true && openb === undefined) {
   console.error(`bench: --only ${only} needs --openb DIR`)
   process.exit(64)
 }
-if (["finding", "controller", "paired", "rollouts", "model-check"].includes(only ?? "") && base === undefined) {
+const partsThatNeedBase = ["finding", "forecast", "controller", "paired", "rollouts", "model-check"]
+if (partsThatNeedBase.includes(only ?? "") && base === undefined) {
   console.error(`bench: --only ${only} needs --base DIR`)
   process.exit(64)
 }
@@ -100,7 +102,7 @@ if (typeof unmet === "string") {
 }
 /** These take up to an hour each, or need other programs, so they run only when they are named. */
 const isSelected = (group: string): boolean => only !== undefined ? group === only
-  : !["finding", "size-limit", "openb-whole", "serve", "controller", "polling", "rollouts"].includes(group)
+  : !["finding", "size-limit", "openb-whole", "serve", "controller", "polling", "rollouts", "forecast"].includes(group)
     && !["etcd", "kubelet", "kube-proxy", "cloud", "suites", "suite-real-time", "model-check"].includes(group)
     && (group !== "paired" || base !== undefined)
     && (group !== "openb" || openb !== undefined)

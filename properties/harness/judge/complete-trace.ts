@@ -2,7 +2,8 @@
 import type { Opened } from "#properties/harness/judge/read/source.ts"
 
 export const completeTrace = async (opened: Opened, signal?: AbortSignal): Promise<Opened> => {
-  if (opened.form !== "trace" || !/^[^\n]*"omittedEvents":\s*\{/.test(opened.input.head.trimStart())) return opened
+  const omitsEvents = /^[^\n]*(?:"omittedEvents":\s*\{|"isInputOnly":\s*true)/.test(opened.input.head.trimStart())
+  if (opened.form !== "trace" || !omitsEvents) return opened
   const { openedWithEvents } = await import("#properties/harness/judge/omitted-events.ts")
   return openedWithEvents(opened, signal)
 }

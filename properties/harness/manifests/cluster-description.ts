@@ -49,6 +49,14 @@ export const readClusterDescription = (path: string): ClusterDescription => {
   return { nodes }
 }
 
+/** The Nodes among the manifests are the cluster, together with the groups that the description lists. */
+export const withNodes = (description: ClusterDescription, nodes: ReadonlyArray<Manifest>): ClusterDescription => {
+  if (nodes.length === 0) return description
+  const listed = typeof description.nodes === "object" ? description.nodes : []
+  const others = nodes.map(groupOfNode).filter(({ name }) => !listed.some((group) => group.name === name))
+  return { ...description, nodes: [...listed, ...others] }
+}
+
 const letter = (index: number): string => index < 26 ? String.fromCharCode(97 + index) : `z${index}-`
 
 const zonesOf = ({ zones }: ClusterDescription, demands: ReadonlyArray<Demand>): ReadonlyArray<string> => {

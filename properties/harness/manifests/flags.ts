@@ -12,6 +12,7 @@ import {
 import {
   applicationFlags,
   confirm,
+  coversFlag,
   failFast,
   filename,
   minutes,
@@ -23,9 +24,15 @@ import {
 } from "#properties/harness/engine/mode/shared-flags.ts"
 
 export const manifestsFlags = {
-  filename: filename("The manifests, a Helm chart or a kustomization"),
+  filename: filename("The manifests, a Helm chart, a kustomization, or a snapshot of a cluster"),
   config: text("A file with these flags, and waivers (default: plimsoll.yaml, if it exists)"),
   ...renderingFlags,
+  surge: integer(
+    "For a snapshot: the nodes that an upgrade adds before it drains; 0 upgrades in place (default: 1)",
+    0
+  ),
+  parallel: integer("For a snapshot: the nodes that are drained at once (default: 1)", 1),
+  covers: coversFlag,
   helmTimeout: defaulted(number("Simulated time for which Helm waits for a hook, in seconds", 1), 300),
   source: list("URL=PATH, URL#REVISION=PATH or NAME=PATH: the local copy of a chart or repository (may be repeated)"),
   environment: text("The environment of a helmfile (default: default)"),
@@ -51,7 +58,11 @@ export const manifestsFlags = {
     "A list of lose-node, lose-zone, partition, kill-containers, control-plane, registry and at-once=N, or none " +
       "(default: all, one at a time)"
   ),
-  runs: integer("Number of generated runs, which end at their first violation (default without --minutes: 20)", 0),
+  runs: integer(
+    "Number of generated runs, which end at their first violation (default without --minutes: 20). For a snapshot: " +
+      "further orders of the nodes (default: 2, or 0 beyond 500 pods)",
+    0
+  ),
   jobs: integer("Number of worker processes (default: one per core, at most 8)", 1),
   seed: defaulted(integer("Seed from which every run is generated"), 1),
   minutes,

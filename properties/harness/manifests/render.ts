@@ -18,7 +18,7 @@ import {
   kustomizationIn,
   kustomizationNames
 } from "#properties/harness/manifests/render/kustomize.ts"
-import { forApply, type Manifest, objectsIn } from "#properties/harness/manifests/render/manifest.ts"
+import { droppedFrom, forApply, type Manifest, objectsIn } from "#properties/harness/manifests/render/manifest.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 
 const skippedNames_max = 5
@@ -100,11 +100,12 @@ export const manifestsOfParts = (
   for (const [directory, own] of groupBy(parts, (part) => part.directory)) {
     if (directory !== undefined) refuseAlternatives(own, options.namespace ?? "default")
   }
-  const manifests = forApply(parts.flatMap((part) => part.manifests))
+  const given = parts.flatMap((part) => part.manifests)
+  const manifests = forApply(given)
   const notes = skippedNotes(parts.filter(({ isSkipped }) => isSkipped).map(({ path }) => path))
   const mayBeEmpty = paths.length === 0 || (options.render !== undefined && parts.some(({ path }) => isChart(path)))
   if (manifests.length === 0 && !mayBeEmpty) throw nothingIn(paths.map(nameOf), notes)
-  for (const note of notes) onNote(note)
+  for (const note of [...notes, ...droppedFrom(given)]) onNote(note)
   return manifests
 }
 

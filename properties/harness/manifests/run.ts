@@ -21,6 +21,9 @@ import { upgradeStep } from "#properties/harness/manifests/application/upgrade-s
 import { readVersions } from "#properties/harness/manifests/versions.ts"
 import { checkWaivers } from "#properties/harness/manifests/waivers.ts"
 import { unchangedReport, withReleases } from "#properties/harness/manifests/release-report.ts"
+import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import { checkSnapshot } from "#properties/harness/manifests/forecast/run.ts"
+import { loadSnapshot } from "#properties/harness/manifests/snapshot.ts"
 
 const defaultRuns = 20
 const defaultJobs_max = 8
@@ -48,7 +51,7 @@ const failurePrinter = ({ progress }: ModeContext): Plan["onFailure"] => {
   }
 }
 
-export const checkManifests = async (flags: ManifestsFlags, context: ModeContext): Promise<Report> => {
+const checkApplied = async (flags: ManifestsFlags, context: ModeContext): Promise<Report> => {
   const { began_ms, out, progress } = context
   const { allProperties: checksCluster, failFast, minutes, only, seed, skip } = flags
   const jobs = flags.jobs ?? Math.min(defaultJobs_max, availableParallelism())
@@ -117,4 +120,14 @@ export const checkManifests = async (flags: ManifestsFlags, context: ModeContext
   const cut = isCut ? [`--minutes ended the campaign during ${result.unfinished}`] : []
   const searched = withSearch(report, result.search, context.isVerbose)
   return withReleases({ ...searched, undecided: [...cut, ...undecided, ...searched.undecided] }, releases)
+}
+
+export const checkManifests = async (flags: ManifestsFlags, context: ModeContext): Promise<Report> => {
+  const { cluster, covers, namespace } = flags
+  const snapshot = await loadSnapshot(flags.filename, { cluster, covers, namespace, isLean: true })
+  if (snapshot !== undefined) return checkSnapshot(snapshot, flags, context)
+  if ((flags.surge ?? flags.parallel) !== undefined) {
+    throw new BadInput({ message: "--surge and --parallel need a snapshot: exported pods, and their Nodes" })
+  }
+  return checkApplied(flags, context)
 }

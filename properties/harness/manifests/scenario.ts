@@ -1,7 +1,7 @@
 /** Reads a scenario: an application, steps, and what to check. See docs/scenarios.md. */
 import { dirname, resolve } from "node:path"
-import { isSteered, type Script, type Step } from "#model/events/steps.ts"
-import { isDefinition, locate, noMatches } from "#model/kinds/catalogue.ts"
+import { isSteered, type Script, type ScriptObject, type Step } from "#model/events/steps.ts"
+import { isDefinition, locate, noMatches, resourcesFor } from "#model/kinds/catalogue.ts"
 import { applyCommand } from "#properties/harness/manifests/application/apply-command.ts"
 import { checkAnnotations, placed, prepare, type Prepared, type PrepareOptions } from
   "#properties/harness/manifests/application/prepare.ts"
@@ -25,6 +25,7 @@ import { itemsOf, pathAt } from "#properties/harness/manifests/scenario/paths.ts
 import { decodeStep, stepOf, type Written } from "#properties/harness/manifests/scenario/read-steps.ts"
 import { ScenarioFile } from "#properties/harness/manifests/scenario/schema.ts"
 import type { ScenarioVersions } from "#properties/harness/manifests/scenario/versions.ts"
+import { restoredIn } from "#properties/harness/manifests/application/objects.ts"
 
 export interface Scenario extends Prepared {
   /** Its name in messages. */
@@ -67,6 +68,8 @@ export interface Additions {
   readonly renderer?: (chart: ChartOptions) => ReadOptions["render"]
   /** The manifests of a scenario with `from` or `gitops`. */
   readonly versions?: ScenarioVersions | undefined
+  /** Present if the manifests are a snapshot of a cluster. */
+  readonly snapshot?: (Prepared & Pick<Scenario, "undecided">) | undefined
 }
 
 /** Neighbouring paths are read together, as `check -f` reads its files. */
@@ -116,6 +119,13 @@ const givenAt = (
   return all.map(() => [])
 }
 
+/** The cluster also serves the kinds of the objects that later steps apply. */
+const withKindsOf = (prepared: Prepared, later: ReadonlyArray<ScriptObject>): Prepared => {
+  const { application } = prepared
+  const resources = [...new Set([...application.topology.resources ?? [], ...resourcesFor(later)])]
+  return { ...prepared, application: { ...application, topology: { ...application.topology, resources } } }
+}
+
 /** Paths in the scenario are relative to `directory`. Throws BadInput. */
 export const scenarioAt = (at: Located, directory: string, additions: Additions = {}): Scenario => {
   if (childOf(at, "apiVersion").value !== undefined) {
@@ -125,29 +135,31 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
     allow, helm, helmTimeout = 300, release, requirements = [], seed = 1, set, skip } = decodeAt(ScenarioFile, at)
   const values = itemsOf(childOf(at, "values")).map((item) => pathAt(item, directory))
   const chart = { namespace, release, set, values, allow }
-  const { versions } = additions
+  const { snapshot, versions } = additions
   const written = itemsOf(childOf(at, "steps")).map(decodeStep)
   const notes: Array<string> = []
   const [first = [], ...given] = givenAt(at, written, additions, (one) =>
-    manifestsAt(childOf(one, "manifests"), directory, (note) => notes.push(note),
+    snapshot && one === at ? [] : manifestsAt(childOf(one, "manifests"), directory, (note) => notes.push(note),
       { ...chart, allowed: allow === undefined ? undefined : allowedBy(allow),
         render: helm === true && one === at ? additions.renderer?.(chart) : undefined }))
   const later = given.map((all) => all.map((one) => placedLater(one, [...first, ...given.flat()], namespace)))
   const laterObjects = later.map((all) => all.map(({ object }) => object))
-  if (!versions && first.length + later.flat().length === 0) throw badInputAt(at, [], "the scenario has no manifests")
+  const isEmpty = !versions && !snapshot && first.length + later.flat().length === 0
+  if (isEmpty) throw badInputAt(at, [], "the scenario has no manifests")
   const cluster =
     typeof described === "string" ? readClusterDescription(pathAt(childOf(at, "cluster"), directory)) : described
   const laterImages = imagesIn(written.map(({ body }) => body))
   const hasControllers = (additions.command ?? []).length > 0
   const options = { namespace, laterImages, later: laterObjects.flat(), cluster, hasControllers }
-  const prepared = versions?.prepared ?? prepare(first, options)
+  const prepared = versions?.prepared ?? (snapshot ? withKindsOf(snapshot, options.later) : prepare(first, options))
   for (const [i, fault] of controllerFaults?.entries() ?? []) {
     const problem = stepProblemOf(fault, written.length + 1)
     if (problem !== undefined) throw badInputAt(at, ["controllerFaults", i, "step"], problem)
   }
   const { objects, topology } = prepared.application
   const upgrade = versions?.upgrade
-  const scope = { objects: [...objects, ...upgrade?.to ?? [], ...laterObjects.flat()], namespace, topology, upgrade }
+  const known = [...restoredIn(topology), ...objects, ...upgrade?.to ?? [], ...laterObjects.flat()]
+  const scope = { objects: known, namespace, topology, upgrade }
   const sources = [properties && pathAt(childOf(at, "properties"), directory), additions.properties]
     .filter((path) => path !== undefined).filter((path, i, all) => i === 0 || resolve(path) !== resolve(all[0]!))
   const expectations = placedExpectations(
@@ -161,13 +173,14 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
     throw badInputAt(at, ["requirements"], "recovers is checked by a settle step during a fault, and there is none")
   }
   const checksCluster = allProperties === true || additions.allProperties === true
+  if (checksCluster && snapshot) throw badInputAt(at, [], "--all-properties needs manifests, and these are a snapshot")
   if (checksCluster && isSteered(steps)) {
     throw badInputAt(at, ["steps"], "a steer step delays the components, so it excludes --all-properties")
   }
   return {
     ...prepared, notes: [...notes, ...prepared.notes], file: at.file, seed, filter: { only, skip },
     chart, cluster, namespace, controllerFaults, steps, oldApply: versions?.oldApply,
-    undecided: versions?.undecided ?? [],
+    undecided: (versions ?? snapshot)?.undecided ?? [],
     aimed: steps.map((step, i) => ({ step, mustAffect: childOf(written[i]!.at, "mustAffect").value === true })),
     ...helm === true && !versions && { forHelm: { timeout_ms: helmTimeout * 1000, manifests: first, options } },
     ...typeof helm === "object" && { application: { ...prepared.application, helm } },

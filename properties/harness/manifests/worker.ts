@@ -33,7 +33,7 @@ export const writeTrace = (
   const recorder = makeRecorder()
   for (const line of lines.slice(0, (broken?.line?.seq ?? Infinity) + 1)) recorder.line(line)
   writeText(file, traceOf(recorder, broken === undefined ? input : pinned(input, broken), broken, about),
-    hasSecret(input.script!.objects, input.script!.steps))
+    input.topology.snapshot !== undefined || hasSecret(input.script!.objects, input.script!.steps))
 }
 
 /** The same without the events: a campaign measures many disruptions, and few of their traces are read. */

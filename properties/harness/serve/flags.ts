@@ -24,7 +24,7 @@ export const serveFlags = {
   without: text(
     "Leave out this component, and check the client in its place: scheduler, controller-manager or a controller"
   ),
-  filename: filename("Manifests to create at the start"),
+  filename: filename("Manifests to create at the start, or a snapshot of a cluster to start from"),
   host: defaulted(text("Address to listen on"), "127.0.0.1"),
   port: integer("Port to listen on (default: any free one)"),
   kubeconfig: text("Where to write the kubeconfig (default: kubeconfig in --out)"),

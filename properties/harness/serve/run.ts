@@ -2,7 +2,7 @@
 import { existsSync, statSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { isNodeAgent } from "#model/events/replaceable.ts"
-import { prepare } from "#properties/harness/manifests/application/prepare.ts"
+import { prepare, type Prepared } from "#properties/harness/manifests/application/prepare.ts"
 import { requirePosix } from "#properties/harness/engine/processes/posix.ts"
 import { BadInput, readText, writeText } from "#properties/harness/engine/report/outcome.ts"
 import { runSession } from "#properties/harness/serve/session.ts"
@@ -23,14 +23,30 @@ import type { ServeFlags } from "#properties/harness/serve/flags.ts"
 import { loadChoice } from "#properties/harness/engine/mode/user-properties.ts"
 import { checkExpectationsFile } from "#properties/harness/engine/files/expectations.ts"
 import type { Report } from "#properties/harness/engine/report/report.ts"
+import { loadSnapshot } from "#properties/harness/manifests/snapshot.ts"
+import { preparedSnapshot } from "#properties/harness/manifests/snapshot/prepared.ts"
 
 const whatIsServed = (profile: Profile, { replaced, workers }: Topology): string =>
   profile === "cluster" ? `cluster of ${plural(workers.length, "node")}${replaced ? ` without ${replaced}` : ""}`
     : `API server${profile === "api" ? "" : " with garbage collection and namespace deletion"}`
 
+/** The cluster of a snapshot, or one to which the manifests are applied. */
+const initialCluster = async ({ cluster, filename, profile, without }: ServeFlags): Promise<Prepared> => {
+  const snapshot = profile === "cluster" ? await loadSnapshot(filename, { cluster }) : undefined
+  if (snapshot !== undefined && without !== undefined) {
+    throw new BadInput({ message: "--without needs manifests, and -f names a snapshot" })
+  }
+  if (snapshot !== undefined) return preparedSnapshot(snapshot)
+  const notes: Array<string> = []
+  const manifests = filename.length === 0 ? [] : readManifestsSync(filename, (note) => notes.push(note))
+  const described = cluster === undefined ? defaultCluster : readClusterDescription(cluster)
+  const prepared = prepare(manifests, { hasControllers: true, cluster: described })
+  return { ...prepared, notes: [...notes, ...prepared.notes] }
+}
+
 export const serveCluster = async (given: ServeFlags, context: ModeContext): Promise<Report> => {
   const { out: { path: out }, say } = context
-  const { filename, host, port, profile, properties, kubeconfig = join(out, "kubeconfig") } = given
+  const { host, port, profile, properties, kubeconfig = join(out, "kubeconfig") } = given
   if (given.cluster !== undefined && profile !== "cluster") {
     throw new BadInput({ message: `--cluster describes nodes, and --profile ${profile} has none` })
   }
@@ -40,10 +56,7 @@ export const serveCluster = async (given: ServeFlags, context: ModeContext): Pro
   const { command } = given
   if (command.length > 0) requirePosix("serve -- COMMAND")
   const faults = parseServedFaults(given.faults, { hasCommand: command.length > 0, hasNodes: profile === "cluster" })
-  const notes: Array<string> = []
-  const prepared = prepare(filename.length === 0 ? [] : readManifestsSync(filename, (note) => notes.push(note)),
-    { hasControllers: true,
-      cluster: given.cluster === undefined ? defaultCluster : readClusterDescription(given.cluster) })
+  const prepared = await initialCluster(given)
   const replaced = given.without === undefined ? undefined : componentNamed(given.without)
   if (replaced === "etcd" || isNodeAgent(replaced)) {
     throw new BadInput({ message: `serve cannot leave out ${replaced}; use check --without ${replaced}` })
@@ -68,7 +81,7 @@ export const serveCluster = async (given: ServeFlags, context: ModeContext): Pro
       writeText(kubeconfig, kubeconfigOf(server), true)
       const skipped = prepared.kindsWithoutDefinition
         .map((kind) => `skipped, because the manifests lack their CustomResourceDefinition: ${kind}`)
-      for (const note of [...notes, ...prepared.notes, ...skipped]) say(`Note: ${note}`)
+      for (const note of [...prepared.notes, ...skipped]) say(`Note: ${note}`)
       say(`Serving a simulated ${whatIsServed(profile, input.topology)} at ${server.url}\n\n` +
         `  export KUBECONFIG=${resolve(kubeconfig).replace(/[^\w./-]/g, "\\$&")}\n\n` +
         "Ctrl-C ends the session and prints the verdict.\n")
@@ -76,5 +89,8 @@ export const serveCluster = async (given: ServeFlags, context: ModeContext): Pro
   })
   const isSilent = command.length > 0 && session.requests === ownRequests
   const undecided = isSilent ? [`${command[0]} sent no request, so nothing of it was checked`] : session.undecided
-  return serveReport({ ...session, undecided }, selection, properties)
+  if (input.topology.snapshot === undefined) return serveReport({ ...session, undecided }, selection, properties)
+  const reasons = selection.own.length > 0 ? [] : ["a cluster from a snapshot is checked only against --properties"]
+  const ofSnapshot = { ...session, undecided: [...undecided, ...reasons] }
+  return serveReport(ofSnapshot, { ...selection, all: selection.own }, properties)
 }

@@ -8,6 +8,7 @@ import { Failures } from "#traces/viewer/campaign/failures.tsx"
 import { Bars, Command, Facts, number, plural, total } from "#traces/viewer/campaign/parts.tsx"
 import { Properties } from "#traces/viewer/campaign/properties.tsx"
 import { ResilienceTable } from "#traces/viewer/campaign/resilience.tsx"
+import { UpgradeTable } from "#traces/viewer/campaign/upgrade.tsx"
 import "#traces/viewer/campaign/campaign.css"
 
 interface Section {
@@ -25,13 +26,15 @@ const KnownDefects = ({ knownDefects }: CampaignData): JSX.Element => <>
 </>
 
 const sectionsOf = (data: CampaignData): ReadonlyArray<Section> => {
-  const { charts, facts, failures, faults, knownDefects, operations, properties, resilience, runs } = data
+  const { charts, facts, failures, faults, knownDefects, operations, properties, resilience, runs, upgrade } = data
   const sometimes = properties.filter(({ kind, status }) => kind === "sometimes" && status !== "skipped")
   const reached = sometimes.filter(({ status }) => status === "reached")
   const others = properties.filter(({ kind, status }) =>
     kind !== "sometimes" && status !== "skipped" && status !== "not exercised")
   const covered = coverageOf(charts?.flatMap(({ counts }) => counts) ?? [])
   const sections: ReadonlyArray<Section | false> = [
+    upgrade !== undefined && { id: "upgrade", title: "Upgrade", body: <UpgradeTable nodes={upgrade} />,
+      figure: plural(upgrade.length, "node") },
     failures.length > 0 && { id: "failures", title: "Failures", body: <Failures failures={failures} runs={runs} />,
       figure: number(failures.length) },
     resilience !== undefined && { id: "resilience", title: "Resilience", body: <ResilienceTable {...resilience} />,

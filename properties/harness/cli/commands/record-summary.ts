@@ -29,7 +29,8 @@ export const showProgress = (progress: Progress, isQuiet: boolean): (() => void)
   const { lines, missing, notes, server, version, watches } = progress
   if (!isQuiet) {
     console.error(`Recording ${plural(watches.length, "resource")} from ${subjectOf(progress)} ` +
-      `(${[server, version].filter((text) => text !== "").join(", ")}). Press Ctrl-C to stop.`)
+      `(${[server, version].filter((text) => text !== "").join(", ")}).` +
+      `${progress.isSnapshot === true ? "" : " Press Ctrl-C to stop."}`)
   }
   for (const line of byReason(missing)) console.error(`plimsoll: not recorded: ${line}`)
   for (const note of notes) console.error(`plimsoll: ${note}`)

@@ -69,6 +69,8 @@ export class Conformance {
   readonly #obligations = new Obligations()
   readonly #released = new ReleasedObjects()
   #judged = 0
+  /** True in a run that starts from a snapshot, to which no chart applies. */
+  #isRestored = false
   #lastState: StateValue | undefined
   #lastPlan: Plan | undefined
 
@@ -118,7 +120,7 @@ export class Conformance {
   }
 
   #step(line: Line): Disagreement | undefined {
-    if (isOfTheRun(line.chart)) return void this.#configure(line)
+    if (this.#isRestored || isOfTheRun(line.chart)) return void this.#configure(line)
     const checker = this.#checkers.get(line.chart)
     if (checker === undefined) {
       return { line, chart: line.chart, actor: line.actor, entity: line.entity, why: "unknown chart",
@@ -176,6 +178,7 @@ export class Conformance {
 
   /** Gives the chart of a node's health the grace period that the run names. */
   #configure({ event }: Line): void {
+    if (event.type === "run.started") this.#isRestored = event.isRestored === true
     const checker = this.#checkers.get(healthChart)
     if (event.type !== "run.started" || event.nodeHeartbeat_s === undefined || checker === undefined) return
     const { lateHeartbeat_ms, nodeMonitorGracePeriod_ms } = heartbeatsEvery(event.nodeHeartbeat_s)

@@ -65,6 +65,7 @@ export const checkedInRig = ({
 
 /** Returns their ids. replacement.ts checks those of a replaced component that it can. */
 export const leftOutBy = (started: Started): ReadonlySet<string> => {
+  if (started.isRestored === true) return new Set(properties.map(({ id }) => id))
   const ofRig = checkedInRig(started)
   const replaced = componentsIn(started.replaced).flatMap((component) => propertiesOf(component))
   if (ofRig !== undefined) {

@@ -22,6 +22,7 @@ import { ProgramRule } from "#model/objects/programs/settings.ts"
 import { NodeLimits } from "#model/events/node-limits.ts"
 import type { MemberOutput } from "#properties/harness/engine/generators/member-output.ts"
 import type { ServerOutput } from "#properties/harness/engine/generators/server-output.ts"
+import { Snapshot } from "#model/events/snapshot.ts"
 
 const Strings = Schema.Record(Schema.String, Schema.String)
 
@@ -124,7 +125,9 @@ export const Topology = Schema.Struct({
   /** If present, the controller managers publish this PEM certificate in each namespace as kube-root-ca.crt. */
   rootCertificate: Schema.optionalKey(Schema.String),
   /** The Services, as "NAME.NAMESPACE.svc:PORT", whose webhooks a real controller answers. */
-  webhookHosts: Schema.optionalKey(Schema.Array(Schema.String))
+  webhookHosts: Schema.optionalKey(Schema.Array(Schema.String)),
+  /** The state of a real cluster, from which the run starts. It needs the abstract store. */
+  snapshot: Schema.optionalKey(Snapshot)
 })
 export type Topology = typeof Topology.Type
 

@@ -11,7 +11,7 @@ import { BadInput, nameOf } from "#properties/harness/engine/files/bad-input.ts"
 import { type Options, Run, slicedRun } from "#properties/harness/engine/run.ts"
 import { simulatorVersion } from "#properties/harness/engine/run/simulator-version.ts"
 import { pinned } from "#properties/harness/engine/shrink/counterexample.ts"
-import { encodeFooter, encodeHeader, encodeLine, type Header } from "#traces/format.ts"
+import { encodeFooter, encodeHeader, encodeLine, type Header, omitsEvents } from "#traces/format.ts"
 
 interface Computed {
   readonly header: Header
@@ -67,7 +67,7 @@ export function* originalEvents(
 }
 
 export function* computeEvents(stored: Header, file: string, signal?: AbortSignal): Sliced<Computed> {
-  const { omittedEvents: _, ...header } = stored
+  const { isInputOnly, omittedEvents: _, ...header } = stored
   const input = runInputOf(header.input, file)
   if (input.script === undefined) throw new BadInput({ message: `${file} has neither events nor a script` })
   const original = stored.omittedEvents && (yield* originalEvents(stored, input, signal))
@@ -77,6 +77,7 @@ export function* computeEvents(stored: Header, file: string, signal?: AbortSigna
   const record = (line: Line): void => void text.push(encodeLine(line))
   const { broken } = yield* slicedRun(input, { ...scriptChecks(input.script), record }, signal)
   if (signal?.aborted === true) return { header, text: [] }
+  if (isInputOnly === true) return { header: headerOf(input, broken, { why: header.why }), text }
   const cause =
     header.simulator === simulatorVersion
       ? "the input was edited"
@@ -88,7 +89,7 @@ export function* computeEvents(stored: Header, file: string, signal?: AbortSigna
 
 /** Computes the events of a trace that omits them, and warns if they are not the original ones. Throws BadInput. */
 export const withEvents = (trace: StoredTrace, file: string): StoredTrace => {
-  if (trace.header.omittedEvents === undefined) return trace
+  if (!omitsEvents(trace.header)) return trace
   const { header, note, text } = runBlocking(computeEvents(trace.header, file))
   if (note !== undefined) console.error(`plimsoll: warning: ${nameOf(file)}: ${note}`)
   return { header: header as StoredTrace["header"], text, lines: text.map((line) => decodeLine(JSON.parse(line))) }

@@ -12,6 +12,7 @@ import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import type { Options } from "#properties/harness/engine/run.ts"
 import { operatorProperties } from "#properties/operator.ts"
 import { always, type Property, satisfied, type Sometimes } from "#properties/framework/property.ts"
+import { soughtProperty } from "#properties/application/forecast/claims.ts"
 
 /** Counts each event that reaches the condition as a case, so that a condition that no run reaches is noticed. */
 const counted = (property: Sometimes): Property => ({
@@ -33,10 +34,11 @@ const chartCases = (chart: string, isChecked: boolean): Property => ({
 
 /** Throws BadInput for an unknown id in `choice`, and if it leaves out a requirement. */
 export const scriptChecks = (
-  script: CheckedScript & Pick<Script, "expectations" | "checksCluster" | "isLive">,
+  script: CheckedScript & Pick<Script, "expectations" | "checksCluster" | "isLive" | "sought">,
   choice: Choice = {}
 ): Options => {
-  const { checksCluster = false, expectations = [] } = script
+  const { checksCluster = false, expectations = [], sought } = script
+  if (sought !== undefined) return { properties: [soughtProperty(sought)] }
   // With a real controller, the manifests alone do not say which pods should run.
   const ofApplication = script.isLive !== true ? applicationProperties(script)
     : [...operatorProperties, ...applicationProperties(script).filter(({ kind }) => kind !== "eventually")]

@@ -71,6 +71,7 @@ export const indexPageOf = (concluded: Concluded, out: string): string => {
     facts: summaryRows({ ...concluded, report: { ...report, knownDefects: [] } }, false),
     failures: report.findings.filter(({ waiver }) => waiver === undefined).map((finding) => failureOf(finding, out)),
     resilience: report.resilience,
+    upgrade: report.upgrade,
     properties: propertiesOf(concluded),
     knownDefects: report.knownDefects ?? []
   })

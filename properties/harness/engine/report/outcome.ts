@@ -21,7 +21,7 @@ export type Verdict = keyof typeof exitCodes
 export const fileNameOf = (id: string): string => id.replace(/[^\w.-]+/g, "-").replace(/^[.-]+/, "").slice(0, 100)
 
 /** Writes a file and the directories above it. Only its owner can read a private file. */
-export const writeText = (file: string, text: string, isPrivate = false): void => {
+export const writeText = (file: string, text: string | Uint8Array, isPrivate = false): void => {
   try {
     mkdirSync(dirname(file), { recursive: true })
     if (isPrivate && existsSync(file)) chmodSync(file, 0o600)

@@ -50,7 +50,8 @@ export const publish = (result: Omit<Concluded, "conclusion">, options: PublishO
   let isComplete = true
   for (const { file, render } of reporters) {
     if (file === undefined) continue
-    if (writtenIfPossible(file, () => writeText(file, render(concluded))) === undefined) isComplete = false
+    const write = (): void => writeText(file, render(concluded), concluded.report.isPrivate)
+    if (writtenIfPossible(file, write) === undefined) isComplete = false
   }
   const index = writeIndex(concluded, options)
   console.log(options.json ? jsonOf(concluded, index) : textOf(concluded, options.verbose, index))

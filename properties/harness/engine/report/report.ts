@@ -5,7 +5,7 @@ import type { Verdict } from "#properties/harness/engine/report/outcome.ts"
 import type { ObjectRef } from "#properties/framework/object-ref.ts"
 import type { Property } from "#properties/framework/property.ts"
 import type { ClockShare } from "#properties/framework/property/kinds.ts"
-import type { Counts, CoveredChart, Fact, Resilience } from "#traces/page-data/campaign.ts"
+import type { Counts, CoveredChart, Fact, Resilience, UpgradedNode } from "#traces/page-data/campaign.ts"
 import type { Case } from "#properties/harness/engine/report/junit-xml.ts"
 
 export interface SourceLine {
@@ -178,6 +178,9 @@ export interface Report {
   readonly facts: ReadonlyArray<Fact>
   readonly statistics: Statistics
   readonly resilience?: Resilience | undefined
+  readonly upgrade?: ReadonlyArray<UpgradedNode> | undefined
+  /** True if the text shows every finding of a property, also without --verbose. */
+  readonly listsAllFindings?: boolean
   /** The exit code of the user's own test suite. */
   readonly suiteExitCode?: number
   /** Replace the usual sentences of the last line. */
@@ -186,7 +189,7 @@ export interface Report {
   readonly seed?: number
   /** The user's main input file. SARIF places a result there that has no line of its own. */
   readonly input?: string | undefined
-  /** True if only its owner may read the index page. */
+  /** True if only their owner may read the index page and the report files. */
   readonly isPrivate?: boolean
   readonly junit: JunitNames
   /** The mode's own keys in the JSON document. */

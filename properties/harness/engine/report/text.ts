@@ -47,7 +47,7 @@ export const textOf = (
     const texts = findings.map((finding, i) =>
       findingText(i === 0 ? finding : { ...finding, invariants: [] }, isVerbose)
     )
-    sections.push(limited(texts, findingsOfProperty_max, isVerbose).join("\n\n"))
+    sections.push(limited(texts, findingsOfProperty_max, isVerbose || report.listsAllFindings === true).join("\n\n"))
   }
   if (report.resilience !== undefined) sections.push(resilienceText(report.resilience, isVerbose))
   const rows = [...summaryRows(concluded, isVerbose).slice(opening.length), ...optionalRow("Index", index)]

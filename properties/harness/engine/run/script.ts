@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import { type Client, layer } from "#impl/client.ts"
 import * as kubeProxy from "#impl/kube-proxy.ts"
 import { Process } from "#impl/ports.ts"
-import type { World } from "#impl/sim/world.ts"
+import type { Cluster } from "#impl/cluster.ts"
 import type { EventOf, Line } from "#model/events.ts"
 import type { Script, Step, StepOf, Warning } from "#model/events/steps.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
@@ -31,6 +31,11 @@ import {
 import type { Steering } from "#properties/harness/engine/run/script/steering.ts"
 import { applyWithHelm } from "#properties/harness/engine/run/script/helm.ts"
 import type { HelmCommand } from "#model/events/helm.ts"
+import { machineOfNode } from "#model/events/snapshot.ts"
+import { leaveAlone } from "#properties/harness/engine/run/script/left-alone.ts"
+import { PodChanges } from "#properties/harness/engine/run/script/pod-changes.ts"
+import { untilQuiet } from "#properties/harness/engine/run/script/quiet.ts"
+import { replaceNodes } from "#properties/harness/engine/run/script/replace-nodes.ts"
 
 /** What a step returns: how it ended, or the rest of its work, which goes on beside the next steps. */
 type Result = Ending | { readonly rest: Action } | void
@@ -73,15 +78,18 @@ export class ScriptPlayer {
   #maintenances = { begun: 0, ended: 0 }
 
   /** `machine` is the users' machine. */
-  constructor(world: World, topology: Topology, script: Script, machine: string, steering?: Steering) {
+  constructor(cluster: Cluster, topology: Topology, script: Script, machine: string, steering?: Steering) {
+    const { world } = cluster
     this.#steering = steering
     steering?.attachTo(world, (process, restart_ms) => this.#inject({ type: "process.crash", process, restart_ms }))
     this.driver = script.deadlines_ms && new Driver(world, script)
-    this.#stage = { world, topology, script: this.driver?.scriptAt(0) ?? script, state: new ApplicationState() }
+    this.#stage = { ...cluster, topology, script: this.driver?.scriptAt(0) ?? script, state: new ApplicationState(),
+      podChanges: new PodChanges() }
     this.#clients = new Clients(this.#stage, machine)
     this.#conditions = new Conditions(this.driver === undefined ? script.steps : undefined)
     world.addProcess({ name: `kube-proxy/${machine}`, machine, program: kubeProxy.program() })
     world.addProcess({ name: "user/script", machine, program: Effect.provide(this.#play(), layer("kubectl")) })
+    if (cluster.restored !== undefined) return
     if (this.driver === undefined && !JSON.stringify(script).includes("readinessGates")) return
     world.addProcess({ name: "user/readiness-gates", machine,
       program: Effect.provide(setReadinessGates(this.#stage.state), layer("kubectl")) })
@@ -90,6 +98,7 @@ export class ScriptPlayer {
   /** Receives each event as it is written. */
   onEvent(line: Line): void {
     this.#stage.state.onEvent(line)
+    this.#stage.podChanges.onEvent(line)
     this.#clients.onEvent(line)
     this.#conditions.onEvent(line)
     this.#steering?.onEvent(line)
@@ -110,12 +119,13 @@ export class ScriptPlayer {
         const mailbox = process.mailbox<void>()
         this.#permits = { send: () => void process.after(0, () => mailbox.send()), take: mailbox.take }
       }
-      yield* until(() => topology.workers.every(({ name, taints = [] }) => {
+      const isRestored = topology.snapshot !== undefined
+      yield* until(() => isRestored || topology.workers.every(({ name, taints = [] }) => {
         const node = state.get("nodes", "", name)
         return node !== undefined && hasCondition(node.status, "Ready")
           && (node.spec.taints ?? []).length <= taints.length
       }), startup_ms)
-      if (script.isLive !== true) this.#clients.start(yield* Process)
+      if (script.isLive !== true && !isRestored) this.#clients.start(yield* Process)
       const [first] = script.steps
       if (first?.type === "steer") {
         const process = yield* Process
@@ -173,7 +183,8 @@ export class ScriptPlayer {
       if (for_ms !== undefined) this.#busyUntil_ms = Math.max(this.#busyUntil_ms, stage.world.now_ms + for_ms)
       if (result === undefined || "outcome" in result) end(result)
       else process.fork(Effect.provideContext(Effect.map(ended(result.rest), end), yield* Effect.context<Client>()))
-      if (stage.script.requires?.includes("no-failed-requests") === true) this.#clients.start(process)
+      const sendsRequests = stage.script.requires?.includes("no-failed-requests") === true
+      if (sendsRequests && stage.restored === undefined) this.#clients.start(process)
     })
   }
 
@@ -198,6 +209,7 @@ export class ScriptPlayer {
   }
 
   #deploy(stage: Stage): Action<Result> {
+    if (stage.restored !== undefined) return this.#restore(stage)
     const applied = this.#applied(stage.script.objects, stage.script.helm?.install, stage)
     return Effect.flatMap(applied, ({ isAccepted, stopped, warnings }): Action<Result> => {
       this.isRejected = !isAccepted
@@ -205,6 +217,18 @@ export class ScriptPlayer {
       if (stopped !== undefined) return Effect.succeed({ ...stopped, warnings })
       if (this.#permits !== undefined) return Effect.succeed(warned(warnings))
       return Effect.map(this.#settle(), (ending) => ({ ...ending, ...warnings.length > 0 && { warnings } }))
+    })
+  }
+
+  /** The script's objects are applied once the restored cluster has come to rest. */
+  #restore(stage: Stage): Action<Result> {
+    return Effect.gen({ self: this }, function*() {
+      const ending = yield* leaveAlone(stage)
+      if (stage.script.objects.length === 0) return ending
+      this.isRejected = !(yield* this.#applied(stage.script.objects, undefined, stage)).isAccepted
+      if (this.isRejected) return failed("the API server refused an object")
+      yield* untilQuiet(stage)
+      return ending
     })
   }
 
@@ -242,18 +266,23 @@ export class ScriptPlayer {
         step.keepCordoned === true ? Effect.void : cordon(step.node, false)))
       case "avoid": return avoid(step.node)
       case "uncordon": return cordon(step.node, false)
-      case "upgrade": return this.#inTurn(step, Effect.forEach(step.nodes, (machine) =>
-        upgrade(machine, stage, () => this.#inject({ type: "machine.reboot", machine })), { discard: true }))
+      case "upgrade": return this.#inTurn(step, Effect.forEach(step.nodes, (node) =>
+        upgrade(node, stage, () => this.#reboot(node)), { discard: true }))
+      case "replaceNodes": return replaceNodes(step, stage, this.#reboot)
       case "steer": return this.#steer(step, number)
       case "request": return Effect.map(send(step), (response) => this.driver?.onResponse(response))
       case "heal": return Effect.sync(() => world.heal())
       case "advance": return Effect.sleep(step.by_ms)
-      case "settle": return this.#permits === undefined ? this.#settle() : Effect.void
+      case "settle":
+        if (step.untilQuiet === true) return untilQuiet(stage)
+        return this.#permits === undefined ? this.#settle() : Effect.void
       case "wait": return this.#conditions.wait(step, number)
       case "expect": return Effect.sync(() => this.#conditions.expect(step, number))
       default: return Effect.sync(() => faultsOf(step, stage).forEach((fault) => this.#inject(fault)))
     }
   }
+
+  readonly #reboot = (node: string): void => this.#inject({ type: "machine.reboot", machine: machineOfNode(node) })
 
   #inject(fault: FaultBody): void {
     const { world } = this.#stage

@@ -37,6 +37,7 @@ export class Workload {
   readonly runaways: RunawayWorkloads | undefined
   /** Present if the run has a director. */
   readonly directed: DirectedSteps | undefined
+  readonly #cluster: Cluster
   readonly #world: Cluster["world"]
   readonly #input: RunInput
   readonly #triggers = new EventTriggers()
@@ -62,7 +63,9 @@ export class Workload {
     }
   }
 
-  constructor({ world }: Cluster, input: RunInput, director?: Director, steering?: Steering) {
+  constructor(cluster: Cluster, input: RunInput, director?: Director, steering?: Steering) {
+    const { world } = cluster
+    this.#cluster = cluster
     this.#steering = steering
     this.directed = director && new DirectedSteps(input, director)
     const { external, script, topology } = input
@@ -119,7 +122,7 @@ export class Workload {
     world.addMachine({ name: usersMachine, role: "outside", capacity: {}, labels: {} })
     const { script } = this.#input
     if (script !== undefined) {
-      this.player = new ScriptPlayer(world, this.#input.topology, script, usersMachine, this.#steering)
+      this.player = new ScriptPlayer(this.#cluster, this.#input.topology, script, usersMachine, this.#steering)
     }
     world.wrote(
       "run.phase",
@@ -142,6 +145,7 @@ export class Workload {
         ...(topology.resources === undefined ? {} : { resources: topology.resources }),
         ...(topology.programs === undefined ? {} : { programs: topology.programs }),
         ...(cloud === undefined ? {} : { cloud }),
+        ...(topology.snapshot === undefined ? {} : { isRestored: true }),
         ...Struct.pick(topology, [
           "epoch_ms",
           "controllers",

@@ -32,6 +32,8 @@ export interface Options extends Selection {
   readonly by: string
   /** Records ConfigMap data, env values and last-applied annotations unhashed. */
   readonly keepContents?: boolean
+  /** Stops as soon as every resource has been listed, and adds those that a run from a snapshot needs. */
+  readonly isSnapshot?: boolean
 }
 export interface Runtime extends Session {
   /** Resolves after `ms`, or when the signal aborts. */
@@ -48,7 +50,7 @@ interface Subject {
   readonly missing: ReadonlyArray<MissingResource>
   readonly notes: ReadonlyArray<string>
 }
-export interface Progress extends Subject {
+export interface Progress extends Subject, Pick<Options, "isSnapshot"> {
   readonly watches: ReadonlyArray<Watch>
   readonly lines: () => number
 }
@@ -82,8 +84,14 @@ const checkNames = (flag: string, given: ReadonlyArray<string>): ReadonlyArray<s
     builtIn.map(({ resource }) => resource).join(", ")}, PLURAL.GROUP for a custom resource, or ${allCustom} for all`)
 }
 
-const selectResources = ({ also = [], resources }: Options): Selected => {
-  const names = [...resources.length === 0 ? recordable.map(({ resource }) => resource)
+/** A run from a snapshot reads these besides the default ones. */
+const ofSnapshot = ["cronjobs", "horizontalpodautoscalers", "replicationcontrollers", "runtimeclasses"]
+const listedPoll_ms = 100
+const snapshotFailures_max = 5 // ASSUMED: a snapshot goes without a resource that fails so often.
+
+const selectResources = ({ also = [], isSnapshot, resources }: Options): Selected => {
+  const usual = [...recordable.map(({ resource }) => resource), ...isSnapshot === true ? ofSnapshot : []]
+  const names = [...resources.length === 0 ? usual
     : checkNames("--resources", resources), ...checkNames("--also", also)]
   if (names.includes(allCustom)) names.push("customresourcedefinitions")
   return { builtIn: builtIn.filter(({ resource }) => names.includes(resource)),
@@ -150,7 +158,8 @@ export const record = async (options: Options, runtime: Runtime): Promise<Record
   // Rejects a malformed --flag before a plugin prompts for a password.
   withOverrides({}, options.flags)
   const writeFailed = new AbortController()
-  const signal = AbortSignal.any([runtime.stop, writeFailed.signal])
+  const listed = new AbortController()
+  const signal = AbortSignal.any([runtime.stop, writeFailed.signal, listed.signal])
   const cluster = await connect(options, { ...runtime, stop: signal })
   const { flags, missing, nodes, notes, served, version, versions } =
     await inspectCluster(cluster, kinds, options, signal)
@@ -171,8 +180,15 @@ export const record = async (options: Options, runtime: Runtime): Promise<Record
     wait: (ms) => runtime.wait(ms, signal)
   }))
   const subject: Subject = { context: cluster.context, server: cluster.server, version, namespace, missing, notes }
-  runtime.started?.({ ...subject, watches, lines: () => writer.lines })
-  await Promise.all(watches.map((watch) => watch.run()))
+  runtime.started?.({ ...options, ...subject, watches, lines: () => writer.lines })
+  const unlisted = new Set(watches)
+  const running = Promise.all(watches.map((watch) => watch.run().finally(() => unlisted.delete(watch))))
+  if (options.isSnapshot === true) {
+    const isWaiting = ({ tally }: Watch): boolean => tally.lists === 0 && tally.failures < snapshotFailures_max
+    while (!signal.aborted && [...unlisted].some(isWaiting)) await runtime.wait(listedPoll_ms, signal)
+    listed.abort()
+  }
+  await running
   await writer.mark({ type: "END" })
   await writer.end()
   return {

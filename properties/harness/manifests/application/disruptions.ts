@@ -39,7 +39,7 @@ export const loadOf = (workload: ScriptObject, all: ReadonlyArray<ScriptObject>,
 }
 
 /** Few places, among which each workload has one that holds as many of its pods as any other. */
-const worstPlaces = (
+export const worstPlaces = (
   placement: ReadonlyArray<ReadonlyArray<string>>, fallback: ReadonlyArray<string>
 ): ReadonlyArray<string> => {
   let open = placement.filter(({ length }) => length > 0).map((places) => {

@@ -4,6 +4,7 @@ import { builtInResourceOf } from "#model/kinds/catalogue.ts"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { hookOf, isHook } from "#properties/harness/engine/objects/tools.ts"
+import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
 
 export interface PodTemplate {
   readonly metadata?: {
@@ -81,6 +82,10 @@ export const unlessMalformed = <A>(read: () => A, fallback: A): A => {
     throw error
   }
 }
+
+/** The objects of the snapshot from which a cluster starts, if it does. */
+export const restoredIn = ({ snapshot }: Topology): ReadonlyArray<ScriptObject> =>
+  (snapshot?.objects ?? []) as unknown as ReadonlyArray<ScriptObject>
 
 /** True if these objects, or those that the steps apply, include a Secret. Files that copy them must be private. */
 export const hasSecret = (objects: ReadonlyArray<ScriptObject>, steps: ReadonlyArray<Step> = []): boolean =>

@@ -21,12 +21,12 @@ import { certManagerDefinitions } from "#properties/harness/manifests/applicatio
 import { suppliedFor } from "#properties/harness/manifests/application/supplied.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
 import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { clusterFor } from "#properties/harness/manifests/cluster-description.ts"
+import { clusterFor, withNodes } from "#properties/harness/manifests/cluster-description.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import type { ClusterDescription } from "#properties/harness/manifests/cluster-description/schema.ts"
 import { withSimulatedDriver } from "#properties/harness/manifests/cluster-description/storage.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
+import { describesNode, type Manifest } from "#properties/harness/manifests/render/manifest.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import { releaseKey, settingsKey, settingsOf } from "#properties/harness/engine/objects/marks.ts"
 import { isDeployed } from "#properties/harness/engine/objects/tools.ts"
@@ -189,6 +189,14 @@ const skippedLines = (
 
 /** Throws BadInput. */
 export const prepare = (given: ReadonlyArray<Manifest>, options: PrepareOptions = {}): Prepared => {
+  const nodes = given.filter(({ object }) => describesNode(object))
+  if (nodes.length === 0) return prepareObjects(given, options)
+  const others = given.filter((manifest) => !nodes.includes(manifest))
+  const prepared = prepareObjects(others, { ...options, cluster: withNodes(options.cluster ?? {}, nodes) })
+  return { ...prepared, notes: [`it has the ${plural(nodes.length, "Node")} of the input`, ...prepared.notes] }
+}
+
+const prepareObjects = (given: ReadonlyArray<Manifest>, options: PrepareOptions): Prepared => {
   const { cluster = {}, hasControllers = false, later = [], laterImages = [], namespace } = options
   const definitions = objectsOf(given).filter(isDefinition)
   const standIns = (hasControllers ? certManagerDefinitions : gatewayDefinitions)([...objectsOf(given), ...later])

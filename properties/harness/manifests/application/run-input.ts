@@ -3,7 +3,7 @@ import type { Script, ScriptObject, Step } from "#model/events/steps.ts"
 import type { ProgramRules } from "#model/objects/programs/settings.ts"
 import { replacement_ms } from "#properties/application/timing.ts"
 import {
-  autoscalerOf, numberAt, templateOf, unlessMalformed
+  autoscalerOf, numberAt, restoredIn, templateOf, unlessMalformed
 } from "#properties/harness/manifests/application/objects.ts"
 import type { Application } from "#properties/harness/manifests/application/prepare.ts"
 import type { Choice } from "#properties/harness/engine/check/selection.ts"
@@ -34,11 +34,12 @@ const turnover_ms = (object: ScriptObject, all: ReadonlyArray<ScriptObject>, nod
 }
 
 const deadlineOf = ({ objects, topology }: Application, steps: ReadonlyArray<Step>): number => {
-  const all = [...objects, ...steps.flatMap((step) => step.type === "apply" ? step.objects ?? [] : [])]
+  const workloads = restoredIn(topology).filter(({ kind }) => kind !== "Pod")
+  const all = [...workloads, ...objects, ...steps.flatMap((step) => step.type === "apply" ? step.objects ?? [] : [])]
   const slowest_ms = Math.max(0, ...all.map((one) =>
     turnover_ms(one, all, topology.workers.length, topology.programs ?? []) || 0))
   const maintenance_ms = steps.reduce((sum, step) => sum + (step.type === "drain" ? slowest_ms
-    : step.type === "upgrade" ? step.nodes.length * (slowest_ms + reboot_ms) : 0), 0)
+    : "nodes" in step ? step.nodes.length * (slowest_ms + reboot_ms) : 0), 0)
   return Math.min(24 * 60, Math.ceil((base_ms + slowest_ms + maintenance_ms) / minute_ms)) * minute_ms
 }
 

@@ -3,6 +3,8 @@ import { badInputAt, childOf, isMapping, type Located, type Path } from "#proper
 import { asApplied, isRecreatedFrom, type ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import { isHook } from "#properties/harness/engine/objects/tools.ts"
 import { withoutSops } from "#properties/harness/manifests/render/sops.ts"
+import { groupBy } from "#properties/framework/group-by.ts"
+import { plural } from "#properties/harness/engine/counts.ts"
 
 /** MaxGeneratedNameLength. */
 const generatedPrefix_max = 58
@@ -110,10 +112,28 @@ export const objectsIn = (at: Located): ReadonlyArray<Manifest> => {
   ]
 }
 
+/** Such a Node is a part of the cluster, and no manifest. */
+export const describesNode = ({ kind, status }: ManifestObject): boolean =>
+  kind === "Node" && isMapping(status) && isMapping(status["allocatable"])
+
 /** Undoes `kubectl get`: drops the objects that controllers create, and the fields that a cluster sets. */
 export const forApply = (manifests: ReadonlyArray<Manifest>): ReadonlyArray<Manifest> => {
   const isRecreated = isRecreatedFrom(manifests.map(({ object }) => object))
   return manifests
     .filter(({ object }) => !isRecreated(object))
-    .map((one) => ({ ...one, object: withoutSops(asApplied(one.object)) }))
+    .map((one) => (describesNode(one.object) ? one : { ...one, object: withoutSops(asApplied(one.object)) }))
+}
+
+/** What `forApply` drops, if anything. */
+export const droppedFrom = (manifests: ReadonlyArray<Manifest>): ReadonlyArray<string> => {
+  const objects = manifests.map(({ object }) => object).filter((object) => !describesNode(object))
+  const exported = objects.filter((object) => asApplied(object) !== object)
+  if (exported.length === 0) return []
+  const dropped = [...groupBy(exported.filter(isRecreatedFrom(objects)), ({ kind }) => kind)]
+  const lost = ["each object's status", ...dropped.map(([kind, { length }]) => plural(length, kind))].join(", ")
+  const hasPods = exported.some(({ kind }) => kind === "Pod")
+  return [
+    `the input is an export, and was applied as manifests without ${lost}`,
+    ...(hasPods ? ["with the Nodes of its pods, check -f, run and serve keep the pods' places and health"] : [])
+  ]
 }

@@ -1,5 +1,5 @@
 /** Reads a scenario with what takes more than its files: an old version, releases, or a deployment by Helm. */
-import type { Located } from "#properties/harness/engine/files/documents.ts"
+import { childOf, type Located } from "#properties/harness/engine/files/documents.ts"
 import { prepare } from "#properties/harness/manifests/application/prepare.ts"
 import { ChartRenderer, chartVersion, installed } from "#properties/harness/manifests/helm/chart-input.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
@@ -7,6 +7,22 @@ import { RandomValues } from "#properties/harness/manifests/render/random-values
 import { type Additions, type Scenario, scenarioAt } from "#properties/harness/manifests/scenario.ts"
 import { withTemporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
 import { versionsAt } from "#properties/harness/manifests/scenario/versions.ts"
+import { decodeAt } from "#properties/harness/engine/files/decode.ts"
+import { itemsOf, pathAt } from "#properties/harness/manifests/scenario/paths.ts"
+import { ScenarioFile } from "#properties/harness/manifests/scenario/schema.ts"
+import { loadSnapshot } from "#properties/harness/manifests/snapshot.ts"
+import { preparedSnapshot } from "#properties/harness/manifests/snapshot/prepared.ts"
+
+/** The manifests of a scenario may be a snapshot, as those of `check -f` may. */
+const snapshotAt = async (at: Located, directory: string): Promise<Additions["snapshot"]> => {
+  const { cluster, covers, from, gitops, helm, namespace } = decodeAt(ScenarioFile, at)
+  const items = itemsOf(childOf(at, "manifests"))
+  if ((from ?? gitops ?? helm) !== undefined || items.some(({ value }) => typeof value !== "string")) return undefined
+  const nodes = typeof cluster === "string" ? pathAt(childOf(at, "cluster"), directory) : cluster
+  const paths = items.map((item) => pathAt(item, directory))
+  const snapshot = await loadSnapshot(paths, { cluster: nodes, covers, namespace })
+  return snapshot && preparedSnapshot(snapshot)
+}
 
 const loaded = async (
   at: Located,
@@ -19,6 +35,7 @@ const loaded = async (
   const scenario = scenarioAt(at, directory, {
     ...additions,
     versions: await versionsAt(at, directory, scratch),
+    snapshot: childOf(at, "apiVersion").value === undefined ? await snapshotAt(at, directory) : undefined,
     renderer: (options) => (renderer = new ChartRenderer(options, { random, scratch })).render
   })
   if (scenario.forHelm === undefined || renderer === undefined) return scenario

@@ -129,7 +129,7 @@ const reportOf = (played: Played, scenario: Scenario, isVerbose: boolean): Repor
     },
     seed,
     input: file,
-    isPrivate: hasSecret(application.objects, steps),
+    isPrivate: application.topology.snapshot !== undefined || hasSecret(application.objects, steps),
     junit: {
       suite: `plimsoll run ${file} --seed ${seed}`,
       conclusive: { group: "scenario", name: "the run is conclusive" }

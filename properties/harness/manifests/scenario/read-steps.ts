@@ -197,13 +197,19 @@ export const stepOf = (written: Written, scope: Scope, objects: ReadonlyArray<Sc
     const { name, ...placed } = placeAt(at, "node", nodes, scope)
     return { node: name, ...placed }
   }
+  const namedNodes = (names: ReadonlyArray<string> = nodes): ReadonlyArray<string> =>
+    names.map((name, i) => oneOf(childOf(at, "nodes", i), "node", name, nodes))
   switch (type) {
     case "apply": return { type, ...objects && { objects }, ...body.prune === true && { prune: true },
       ...body.helm && { helm: body.helm }, ...referredAt(at, body, scope) } as Step
     case "drain": return { type, ...node(), ...body.keepCordoned === true && { keepCordoned: true },
       ...blocking(at, body) }
-    case "upgrade": return { type, ...blocking(at, body),
-      nodes: (body.nodes ?? nodes).map((name, i) => oneOf(childOf(at, "nodes", i), "node", name, nodes)) }
+    case "upgrade": return { type, ...blocking(at, body), nodes: namedNodes(body.nodes) }
+    case "replaceNodes": {
+      if (scope.topology.snapshot === undefined) throw badInputAt(at, [], "replaceNodes needs a snapshot; use upgrade")
+      const { force, parallel = 1, surge = 1 } = body
+      return { type, nodes: namedNodes(body.nodes), surge, parallel, ...force === true && { force } }
+    }
     case "avoid": case "uncordon": case "killContainers": return { type, ...node() }
     case "loseNode": case "partition": return { type, ...node(), ...lasting(body) }
     case "loseZone": {

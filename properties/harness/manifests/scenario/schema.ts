@@ -62,6 +62,10 @@ export const forms = {
   uncordon: form("kubectl uncordon", { node: Text }, "node"),
   upgrade: form("Drains, reboots and uncordons nodes in turn (default: all)",
     { nodes: optional(Texts), ...blocking, ...affecting }, "nodes"),
+  replaceNodes: form("For a snapshot: drains nodes and replaces them (default: all, one at a time, one surge node)", {
+    nodes: optional(Texts), surge: optional(Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))),
+    parallel: optional(Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))), force: Flag
+  }, "nodes"),
   loseNode: form("The node loses power", { ...node, ...lasting }, "node"),
   loseZone: form("Every node of the zone loses power",
     { zone: optional(Text), zoneOf: optional(References), namespace: optional(Text), ...lasting, ...affecting },
@@ -88,7 +92,9 @@ export const Settings = Schema.Struct({
   cluster: optional(described("A cluster description, or the path of one (default: 6 nodes in 3 zones)",
     Schema.Union([Text, ClusterDescription]))),
   namespace: optional(described("The namespace of objects that name none (default: default)", Text)),
-  manifests: optional(described("Applied before the first step: paths relative to this file, or objects", Sources)),
+  manifests: optional(described(
+    "Applied before the first step: paths relative to this file, or objects. Or the paths of a snapshot", Sources)),
+  covers: optional(described("What a snapshot was asked for, as with --covers", Texts)),
   gitops: optional(described("Follow the releases of Flux, Argo CD or helmfile that the manifests declare",
     Schema.Struct({
       sources: optional(described("Paths by URL or name, as with --source", Schema.Record(Schema.String, Text))),

@@ -11,6 +11,7 @@ import { openInput } from "#properties/harness/engine/files/input.ts"
 import { findFiles } from "#properties/harness/engine/files/paths.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 import { plural, sumOf } from "#properties/harness/engine/counts.ts"
+import { omitsEvents } from "#traces/format.ts"
 
 export interface Shown extends StoredTrace, Pick<Timeline, "isSnapshot" | "segments"> {
   /** How the events differ from the file's. */
@@ -33,7 +34,7 @@ const isOwnTrace = async (file: string): Promise<boolean> => {
 
 const readOwnTrace = async (file: string): Promise<Shown> => {
   const trace = readTrace(file)
-  if (trace.header.omittedEvents === undefined) return trace
+  if (!omitsEvents(trace.header)) return trace
   const { withEvents } = await import("#properties/harness/engine/mode/input-trace.ts")
   return { ...withEvents(trace, file), notes: ["The file omits its events, so the simulator has computed them."] }
 }

@@ -3,6 +3,7 @@ import type { Fault } from "#model/events/faults.ts"
 import type { Step, StepOf } from "#model/events/steps.ts"
 import { controlPlane } from "#properties/harness/engine/generators/run-input.ts"
 import type { Stage } from "#properties/harness/engine/run/script/stage.ts"
+import { machineOfNode } from "#model/events/snapshot.ts"
 
 type Untimed<F> = F extends unknown ? Omit<F, "id" | "at_ms"> : never
 export type FaultBody = Untimed<Fault>
@@ -15,7 +16,7 @@ export const durationOf = (step: Step): number | undefined => "for_ms" in step ?
 
 /** The initial workers of the zone, and those that the autoscaler has added. */
 const machinesIn = (zone: string, { state, topology, world }: Stage): ReadonlyArray<string> => {
-  const initial = topology.workers.filter((worker) => worker.zone === zone).map(({ name }) => name)
+  const initial = topology.workers.filter((worker) => worker.zone === zone).map(({ name }) => machineOfNode(name))
   const registered = [...world.machines.keys()].filter((name) => state.zoneOf(name) === zone)
   return [...new Set([...initial, ...registered])]
 }
@@ -27,10 +28,10 @@ export const faultsOf = (step: FaultStep, stage: Stage): ReadonlyArray<FaultBody
     to: [...world.machines.keys()].filter((name) => !from.includes(name)), oneWay: false })
   const powerLoss = (machine: string): FaultBody => ({ ...lasts, type: "machine.powerLoss", machine })
   switch (step.type) {
-    case "loseNode": return [powerLoss(step.node)]
+    case "loseNode": return [powerLoss(machineOfNode(step.node))]
     case "loseZone": return machinesIn(step.zone, stage).map(powerLoss)
-    case "partition": return [cutOff([step.node])]
-    case "killContainers": return [{ type: "containers.kill", machine: step.node }]
+    case "partition": return [cutOff([machineOfNode(step.node)])]
+    case "killContainers": return [{ type: "containers.kill", machine: machineOfNode(step.node) }]
     case "loseControlPlane": return [cutOff(controlPlane(topology))]
     case "loseRegistry": return [{ ...lasts, type: "registry.fail" }]
     case "inject": return [step.fault]

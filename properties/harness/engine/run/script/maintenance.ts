@@ -11,6 +11,7 @@ import { acceptedNow } from "#properties/application.ts"
 import { followsFrom } from "#properties/application/accepted.ts"
 import { evictionProblem } from "#properties/application/problems.ts"
 import { type Action, poll_ms, retried, type Stage, until } from "#properties/harness/engine/run/script/stage.ts"
+import { belongsToNode } from "#model/events/snapshot.ts"
 
 const retry_ms = 5_000 // after a 429; evictPods
 
@@ -62,12 +63,14 @@ const evict = Effect.fnUntraced(function*(listed: Pod, node: string, stage: Stag
   }
 })
 
+export const podsToEvict = (node: string, { state }: Stage): ReadonlyArray<Pod> =>
+  state.all("pods").filter((pod) => pod.spec.nodeName === node && !belongsToNode(pod))
+
 export const drain = (node: string, stage: Stage): Action => Effect.gen(function*() {
   yield* cordon(node, true)
   // A pod that the scheduler is binding at this moment would otherwise be missed.
   yield* Effect.sleep(poll_ms)
-  const pods = stage.state.all("pods").filter(({ metadata, spec }) => spec.nodeName === node
-    && metadata.ownerReferences?.some(({ kind }) => kind === "DaemonSet" || kind === "Node") !== true)
+  const pods = podsToEvict(node, stage)
   yield* Effect.forEach(pods, (pod) => evict(pod, node, stage), { concurrency: "unbounded", discard: true })
 })
 
@@ -75,13 +78,17 @@ export const drain = (node: string, stage: Stage): Action => Effect.gen(function
 const report_ms = 10_000 // ASSUMED
 const shutdown_ms = 120_000 // ASSUMED
 
-export const upgrade = (node: string, stage: Stage, reboot: () => void): Action => Effect.gen(function*() {
-  const { state } = stage
-  yield* drain(node, stage)
-  reboot()
+/** Waits until a node that is about to reboot is ready again. */
+export const rebooted = (node: string, { state }: Stage): Action => Effect.gen(function*() {
   yield* until(() => state.isLost(node), shutdown_ms)
   yield* until(() => !state.isLost(node))
   yield* Effect.sleep(report_ms)
   yield* until(() => hasCondition(state.get("nodes", "", node)?.status ?? {}, "Ready"))
+})
+
+export const upgrade = (node: string, stage: Stage, reboot: () => void): Action => Effect.gen(function*() {
+  yield* drain(node, stage)
+  reboot()
+  yield* rebooted(node, stage)
   yield* cordon(node, false)
 })

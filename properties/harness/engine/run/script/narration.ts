@@ -91,6 +91,8 @@ export const stepText = (step: Step, apply: string, number = 1): string => {
       + " # as if other nodes had more free capacity"
     case "uncordon": return `kubectl uncordon ${shellWord(step.node)}`
     case "upgrade": return `drain, reboot and uncordon in turn: ${step.nodes.join(", ")}`
+    case "replaceNodes": return `${step.surge === 0 ? "drain and reboot" : "drain and replace"} ${
+      plural(step.nodes.length, "node")}, ${step.parallel} at a time, with ${plural(step.surge, "surge node")}`
     case "loseNode": return `fault: node ${step.node} loses power${lasting(step)}`
     case "loseZone": return `fault: every node of ${step.zone} loses power${lasting(step)}`
     case "partition": return `fault: node ${step.node} is cut off from the network${lasting(step)}`

@@ -2,11 +2,12 @@
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
 import { type ApiError, hasCause, reasonOf } from "#impl/client/errors.ts"
-import type { World } from "#impl/sim/world.ts"
+import type { Cluster } from "#impl/cluster.ts"
 import type { EventOf } from "#model/events.ts"
 import type { Script, Warning } from "#model/events/steps.ts"
 import type { ApplicationState } from "#properties/application/state.ts"
 import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
+import type { PodChanges } from "#properties/harness/engine/run/script/pod-changes.ts"
 
 export type Action<A = void> = Effect.Effect<A, ApiError, Client>
 
@@ -29,12 +30,12 @@ export const combined = (parts: ReadonlyArray<Applied>): Applied => {
   return { isAccepted: parts.every((part) => part.isAccepted), warnings, ...stopped && { stopped } }
 }
 
-export interface Stage {
-  readonly world: World
+export interface Stage extends Cluster {
   readonly topology: Topology
   readonly script: Script
   /** The committed objects as of this instant. Steps read it where a person would watch `kubectl get`. */
   readonly state: ApplicationState
+  readonly podChanges: PodChanges
   /** Journals an event of the current step. */
   readonly wrote: (event: EventOf<"step">) => void
 }

@@ -11,6 +11,7 @@ import type { Facts } from "#properties/harness/judge/read/facts.ts"
 import type { Source } from "#properties/harness/judge/read/source.ts"
 import { isEarlyLine, migrateLine } from "#traces/early-shape.ts"
 import { BadTrace, type Header, TraceReader } from "#traces/format.ts"
+import { omitsEvents } from "#traces/format.ts"
 
 const hasReplacement = ({ input }: Header): boolean => Object(input).topology?.replaced !== undefined
 
@@ -29,7 +30,7 @@ export const readTraceInto = async (
       reader = new TraceReader(input.name, text, (value, at) => {
         if (isTooDeep(value)) throw overLimit("nesting", at)
       })
-      if (reader.header.omittedEvents !== undefined) {
+      if (omitsEvents(reader.header)) {
         throw new BadInputFile(`${input.name} has an input but no events: plimsoll replay --to FILE writes them`)
       }
       sink.begin(0)

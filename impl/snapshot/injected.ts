@@ -1,0 +1,49 @@
+/**
+ * Gives a new pod what webhooks and programs have given the pods of the snapshot: sidecars, requests, labels and rules
+ * of placement. These decide where a pod fits, and which PodDisruptionBudget covers it.
+ */
+import { belongsToNode } from "#model/events/snapshot.ts"
+import type { Container, Pod } from "#model/objects/pod.ts"
+import { isClaimed } from "#model/objects/volume-constants.ts"
+
+const withInjected = (own: ReadonlyArray<Container> = [], seen: ReadonlyArray<Container> = []): Array<Container> => [
+  ...own.map((container) => {
+    const { limits, requests } = (seen.find(({ name }) => name === container.name) ?? container).resources ?? {}
+    return { ...container, resources: { ...(limits && { limits }), ...(requests && { requests }) } }
+  }),
+  ...seen.filter(({ name }) => !own.some((container) => container.name === name))
+]
+
+/** A binding adds these. */
+const isTopologyLabel = (key: string): boolean => key.startsWith("topology.kubernetes.io/")
+
+export const ownLabelsOf = ({ metadata: { labels = {} } }: Pod): Record<string, string> =>
+  Object.fromEntries(Object.entries(labels).filter(([key]) => !isTopologyLabel(key)))
+
+export const injected = (pod: Pod, exemplar: Pod): Pod => {
+  const { affinity, nodeSelector, priorityClassName, tolerations, topologySpreadConstraints } = exemplar.spec
+  const { containers, initContainers, volumes = [] } = pod.spec
+  const added = (exemplar.spec.volumes ?? []).filter(
+    (volume) => !isClaimed(volume) && !volumes.some(({ name }) => name === volume.name)
+  )
+  const init = withInjected(initContainers, exemplar.spec.initContainers)
+  // The exemplar shows that gates are lifted. Other schedulers and devices are not simulated.
+  const { resourceClaims: _claims, schedulingGates: _gates, ...spec } = pod.spec
+  return {
+    ...pod,
+    metadata: { ...pod.metadata, labels: { ...ownLabelsOf(exemplar), ...pod.metadata.labels } },
+    spec: {
+      ...spec,
+      schedulerName: "default-scheduler",
+      containers: withInjected(containers, exemplar.spec.containers),
+      ...(init.length > 0 && { initContainers: init }),
+      ...(added.length > 0 && { volumes: [...volumes, ...added] }),
+      ...(nodeSelector && { nodeSelector }),
+      ...(tolerations && { tolerations }),
+      ...(priorityClassName && { priorityClassName }),
+      ...(topologySpreadConstraints && { topologySpreadConstraints }),
+      // The affinity of a DaemonSet's pod names its node.
+      ...(affinity && !belongsToNode(pod) && { affinity })
+    }
+  }
+}

@@ -1,0 +1,129 @@
+/** The claims of a forecast, and the property with which the run of one finding shows it again. */
+import type { Accepted } from "#model/events/steps.ts"
+import { type Harm, type HarmKind, Harms } from "#properties/application/forecast/harms.ts"
+import { refOfText } from "#properties/framework/object-ref.ts"
+import { always, eventually, type Property, type Violation } from "#properties/framework/property.ts"
+
+export interface ForecastClaim {
+  readonly id: string
+  readonly says: string
+  /** An `always` claim is violated when its harm occurs, and the others in the end. */
+  readonly kind: "always" | "eventually"
+  readonly harms: ReadonlyArray<HarmKind>
+}
+
+/** Every upgrade of the nodes must meet these. */
+export const upgradeClaims: ReadonlyArray<ForecastClaim> = [
+  {
+    id: "app.drain-finishes",
+    says: "every drain of a node eventually finishes",
+    kind: "eventually",
+    harms: ["blocked"]
+  },
+  { id: "app.pod-scheduled", says: "every pod is eventually scheduled", kind: "eventually", harms: ["no-node"] },
+  {
+    id: "app.replicas-ready",
+    says: "every workload eventually has all its replicas",
+    kind: "eventually",
+    harms: ["missing"]
+  }
+]
+
+/** Those that --expect can require. */
+export const requirableClaims: ReadonlyArray<ForecastClaim> = [
+  {
+    id: "app.available",
+    says: "every workload keeps at least one ready replica",
+    kind: "always",
+    harms: ["down", "lost"]
+  },
+  { id: "app.steady", says: "no workload has fewer ready replicas than before", kind: "always", harms: ["fewer"] },
+  {
+    id: "app.recovers",
+    says: "every workload gets all its replicas back while the fault lasts",
+    kind: "always",
+    harms: ["no-node", "missing"]
+  }
+]
+
+const namedNodes_max = 3
+
+export const nodesText = (nodes: ReadonlyArray<string>): string =>
+  nodes.slice(0, namedNodes_max).join(", ") +
+  (nodes.length > namedNodes_max ? ` and ${nodes.length - namedNodes_max} more` : "")
+
+/** What happens, as a clause about the harm's subject. */
+export const harmText = ({ kind, nodes, pod, workload }: Harm): string => {
+  switch (kind) {
+    case "blocked":
+      return `the drain of ${nodesText(nodes)} cannot remove pod ${pod} of ${workload}`
+    case "no-node":
+      return `pod ${pod} has no node in the end`
+    case "missing":
+      return "it has fewer ready replicas in the end"
+    case "lost":
+      return "the pod is lost"
+    case "data-lost":
+      return "it loses local data"
+    case "job-failed":
+      return "its Job fails"
+    case "down":
+      return "it has no ready replica"
+    case "at-risk":
+      return "it may go down"
+    case "waited":
+      return `pod ${pod} finds no node for a while`
+    case "fewer":
+      return "it has fewer ready replicas for a while"
+    case "empty-dir":
+      return "it loses the contents of an emptyDir"
+  }
+}
+
+export const violationOfHarm = (harm: Harm): Violation & { readonly found: string } => ({
+  objects: [refOfText(harm.subject)],
+  found: `${harm.subject}: ${harmText(harm)}`
+})
+
+const events = ["run.started", "phase.", "object.", "fault.", "machine.", "step.", "sync."]
+
+export const soughtProperty = ({ object, property }: Accepted): Property => {
+  const { harms: kinds, id, kind, says } = [...upgradeClaims, ...requirableClaims].find((one) => one.id === property)!
+  const make = () => {
+    const harms = new Harms()
+    const violation = (): Violation | undefined => {
+      const harm = kinds.map((sought) => harms.find(sought, object)).find((found) => found !== undefined)
+      return harm && violationOfHarm(harm)
+    }
+    const line: Harms["onEvent"] = (event) => {
+      if (event.event.type === "phase.began" && event.event.phase === "healed") harms.finish()
+      harms.onEvent(event)
+    }
+    return { line, violation }
+  }
+  if (kind === "eventually") {
+    return eventually(
+      id,
+      says,
+      [],
+      () => {
+        const { line, violation } = make()
+        return { line, holds: () => violation() ?? 1 }
+      },
+      events
+    )
+  }
+  return always(
+    id,
+    says,
+    [],
+    () => {
+      const { line, violation } = make()
+      return (event) => {
+        line(event)
+        return violation()
+      }
+    },
+    events
+  )
+}

@@ -1,0 +1,287 @@
+/** Collects everything that a disruption does to the workloads of a cluster, each harm with its cause and a remedy. */
+import { controllerOf } from "#model/controller.ts"
+import type { EventOf, Line } from "#model/events.ts"
+import { belongsToNode } from "#model/events/snapshot.ts"
+import type { Step } from "#model/events/steps.ts"
+import { hasCondition } from "#model/objects/conditions.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { isActive, isReady } from "#model/objects/pod/phase.ts"
+import { blockOf } from "#properties/application/forecast/blocks.ts"
+import { localDataOf, whyDown } from "#properties/application/forecast/outages.ts"
+import { whyUnplaced, whyUnready } from "#properties/application/forecast/placement.ts"
+import { budgetsOf, type Explanation, workloadOf } from "#properties/application/forecast/workloads.ts"
+import { shortfall } from "#properties/application/problems.ts"
+import { ApplicationState } from "#properties/application/state.ts"
+import { groupBy } from "#properties/framework/group-by.ts"
+import { committed } from "#properties/framework/history.ts"
+import { nameOf } from "#properties/framework/property/declaration.ts"
+
+/** From the worst to the least. */
+export const harmKinds = [
+  /** A drain cannot finish. */
+  "blocked",
+  /** A pod has no node in the end. */
+  "no-node",
+  /** Replicas are missing in the end, for another reason. */
+  "missing",
+  /** A pod without an owner is gone. */
+  "lost",
+  "data-lost",
+  "job-failed",
+  /** A workload has no ready replica, for `lasted_ms` or to the end. */
+  "down",
+  /** A drain evicts a replica while that of an earlier drain is still being replaced, and no budget prevents that. */
+  "at-risk",
+  /** A pod has no node for a while. */
+  "waited",
+  /** A workload has fewer ready replicas for a while. */
+  "fewer",
+  "empty-dir"
+] as const
+export type HarmKind = (typeof harmKinds)[number]
+
+export interface Harm extends Explanation {
+  readonly kind: HarmKind
+  /** As "Deployment shop/web". For a blocked drain, it is usually a PodDisruptionBudget. */
+  readonly subject: string
+  /** The workload, which is the subject except for a blocked drain. */
+  readonly workload: string
+  readonly pod: string
+  /** The nodes whose drains have caused it. */
+  readonly nodes: Array<string>
+  /** When it first occurred. */
+  readonly at_ms: number
+  /** The longest time that it lasted. Absent if it had not ended. */
+  lasted_ms?: number | undefined
+  /** The workload's ready replicas before the disruption. */
+  readonly replicas: number
+  readonly isUnexplained?: true | undefined
+}
+
+interface Tracked {
+  readonly ready: Set<string>
+  readonly unplaced: Set<string>
+  /** The sizes of the two sets when the disruption began. */
+  before: { readonly ready: number; readonly unplaced: number }
+  readonly open: Map<HarmKind, number>
+  /** False for DaemonSets, static pods and Jobs, whose replicas come and go. */
+  readonly keepsReplicas: boolean
+  last: Pod
+}
+
+const isDisruptive = ({ type }: Step): boolean => !["apply", "advance", "settle"].includes(type)
+const isUnschedulable = (pod: Pod): boolean =>
+  isActive(pod) && !pod.spec.nodeName && pod.status.conditions?.some(({ type }) => type === "PodScheduled") === true
+const changesNodes = /^(?:machine\.(?:powerLost|poweredOff|reset|panicked|unitsStarted)|fault\.)/
+
+export class Harms {
+  readonly state = new ApplicationState()
+  /** By kind and subject. */
+  readonly #harms = new Map<string, Harm>()
+  readonly #tracked = new Map<string, Tracked>()
+  /** By the uid of a pod. Its owner may be removed before it. */
+  readonly #workloads = new Map<string, string>()
+  /** The pods that a step has deleted to get past a blocked drain. */
+  readonly #forced = new Set<string>()
+  /** The disruptive step, once one has begun. */
+  #step: Step | undefined
+  #draining: string | undefined
+  #drainBegan_ms = 0
+  #at_ms = 0
+
+  readonly #firstStep: number
+
+  /** The steps before `firstStep` only prepare the cluster. */
+  constructor(firstStep = 1) {
+    this.#firstStep = firstStep
+  }
+
+  /** The number of workloads that had a ready replica when the disruption began. */
+  get measured(): number {
+    return [...this.#tracked.values()].filter(({ before }) => before.ready > 0).length
+  }
+
+  /** The harms so far. `finish` adds those that show only in the end. */
+  get all(): ReadonlyArray<Harm> {
+    return [...this.#harms.values()].toSorted((a, b) => harmKinds.indexOf(a.kind) - harmKinds.indexOf(b.kind))
+  }
+
+  find(kind: HarmKind, subject: string): Harm | undefined {
+    return this.#harms.get(`${kind} ${subject}`)
+  }
+
+  onEvent(line: Line): void {
+    const { event } = line
+    this.#at_ms = line.at_ms
+    this.state.onEvent(line)
+    const pod = committed(line, "pods")
+    if (pod !== undefined) this.#onPod(pod.object, pod.type === "object.deleted")
+    else if (event.type === "step.began") this.#begin(event.step, Number(line.entity))
+    else if (event.type === "step.progressed") this.#onProgress(event)
+    else if (changesNodes.test(event.type)) for (const one of this.state.all("pods")) this.#onPod(one, false)
+    else this.#onJob(line)
+  }
+
+  #begin(step: Step, number: number): void {
+    if (number < this.#firstStep || !isDisruptive(step)) return
+    if (this.#step === undefined) {
+      for (const one of this.#tracked.values()) one.before = { ready: one.ready.size, unplaced: one.unplaced.size }
+    }
+    this.#step = step
+  }
+
+  #workloadOf(pod: Pod): string {
+    const { uid } = pod.metadata
+    if (!this.#workloads.has(uid)) this.#workloads.set(uid, workloadOf(pod, this.state))
+    return this.#workloads.get(uid)!
+  }
+
+  /** The first occurrence explains all. */
+  #add(kind: HarmKind, pod: Pod, explain: () => Explanation & Partial<Harm>, subject = this.#workloadOf(pod)): Harm {
+    const workload = this.#workloadOf(pod)
+    const replicas = this.#tracked.get(workload)?.before.ready ?? 0
+    const about = { kind, subject, workload, pod: pod.metadata.name, nodes: [], at_ms: this.#at_ms, replicas }
+    const harm: Harm = this.find(kind, subject) ?? { ...about, ...explain() }
+    this.#harms.set(`${kind} ${subject}`, harm)
+    const node = this.#draining === undefined ? undefined : this.#drainedNodeOf(pod)
+    if (node !== undefined && !harm.nodes.includes(node)) harm.nodes.push(node)
+    return harm
+  }
+
+  #drainedNodeOf({ spec: { nodeName = "" } }: Pod): string | undefined {
+    return this.#step?.type === "replaceNodes" && this.#step.nodes.includes(nodeName) ? nodeName : this.#draining
+  }
+
+  /** Opens or closes a harm that lasts. */
+  #during(kind: HarmKind, isPresent: boolean, tracked: Tracked, pod: Pod, explain: () => Explanation): void {
+    const since_ms = tracked.open.get(kind)
+    if (isPresent && since_ms === undefined) {
+      this.#add(kind, pod, explain)
+      tracked.open.set(kind, this.#at_ms)
+    } else if (!isPresent && since_ms !== undefined) {
+      const harm = this.find(kind, this.#workloadOf(pod))!
+      harm.lasted_ms = Math.max(harm.lasted_ms ?? 0, this.#at_ms - since_ms)
+      tracked.open.delete(kind)
+    }
+  }
+
+  #onPod(pod: Pod, isGone: boolean): void {
+    const { state } = this
+    const { uid } = pod.metadata
+    const subject = this.#workloadOf(pod)
+    const owner = controllerOf(pod)
+    const keepsReplicas = owner !== undefined && owner.kind !== "Job" && !belongsToNode(pod)
+    const before = { ready: 0, unplaced: 0 }
+    const fresh = { ready: new Set<string>(), unplaced: new Set<string>(), before, open: new Map(), keepsReplicas }
+    const tracked = this.#tracked.get(subject) ?? { ...fresh, last: pod }
+    this.#tracked.set(subject, tracked)
+    const { ready, unplaced } = tracked
+    const isUp = !isGone && isActive(pod) && isReady(pod) && !state.isLost(pod.spec.nodeName)
+    const hasStopped = !isUp && ready.delete(uid)
+    if (isUp) ready.add(uid)
+    if (!isGone && isUnschedulable(pod)) unplaced.add(uid)
+    else unplaced.delete(uid)
+    tracked.last = pod
+    const step = this.#step
+    if (step === undefined) return
+
+    const replicas = tracked.before.ready
+    this.#during("waited", unplaced.size > tracked.before.unplaced, tracked, pod, () => whyUnplaced(pod, state))
+    if (hasStopped && owner === undefined && !belongsToNode(pod)) {
+      const remedy = "Run it under a Deployment or a Job."
+      this.#add("lost", pod, () => ({ cause: "No controller owns the pod, so nothing replaces it.", remedy }))
+    }
+    // The outage of a forced deletion is the step's doing, and the blocked drain stands for it.
+    if (!keepsReplicas || (!isUp && !hasStopped) || (hasStopped && this.#forced.has(uid))) return
+    const explain = (): Explanation => whyDown(pod, replicas, step, state)
+    this.#during("down", ready.size === 0 && replicas > 0, tracked, pod, explain)
+    const isOverlapping = (tracked.open.get("fewer") ?? Infinity) < this.#drainBegan_ms
+    if (hasStopped && isOverlapping && ready.size > 0 && budgetsOf(pod, state).length === 0) {
+      this.#add("at-risk", pod, () => ({
+        cause: "A drain evicts a replica while another is still being replaced, so an outage depends on timing.",
+        remedy: "Add a PodDisruptionBudget with maxUnavailable: 1."
+      }))
+    }
+    const fewer = { cause: "A replica stops before its replacement is ready.", remedy: "Require less of it." }
+    this.#during("fewer", ready.size < replicas, tracked, pod, () => fewer)
+  }
+
+  #onJob(line: Line): void {
+    const change = committed(line, "jobs")
+    if (this.#step === undefined || change?.type !== "object.updated") return
+    if (!hasCondition(change.object.status, "Failed") || hasCondition(change.previous.status, "Failed")) return
+    const pod = this.#tracked.get(nameOf(this.state.rootOf(change.object)))?.last
+    if (pod === undefined) return
+    this.#add("job-failed", pod, () => ({
+      cause: "The loss of its pod counts against its backoffLimit.",
+      remedy: "Add a podFailurePolicy that ignores the condition DisruptionTarget, or wait until the Job has ended."
+    }))
+  }
+
+  #onProgress({ node, pods = [], stage }: Extract<EventOf<"step">, { readonly type: "step.progressed" }>): void {
+    const { state } = this
+    if (stage === "draining") {
+      this.#draining = node
+      this.#drainBegan_ms = this.#at_ms
+      const own = state.all("pods").filter((pod) => pod.spec.nodeName === node && isActive(pod) && !belongsToNode(pod))
+      for (const pod of own) this.#noteLocalData(pod)
+    }
+    for (const key of pods) {
+      const pod = state.get("pods", ...(key.split("/") as [string, string]))!
+      const block = blockOf(pod, state)
+      this.#forced.add(pod.metadata.uid)
+      this.#add("blocked", pod, () => block, block.subject)
+    }
+  }
+
+  #noteLocalData(pod: Pod): void {
+    const isInPlace = this.#step?.type === "replaceNodes" && this.#step.surge === 0
+    if (pod.spec.volumes?.some(({ emptyDir }) => emptyDir !== undefined && emptyDir.medium !== "Memory")) {
+      const remedy = "Keep nothing there that the program cannot make again."
+      this.#add("empty-dir", pod, () => ({ cause: "An eviction deletes the pod's emptyDir volumes.", remedy }))
+    }
+    const data = localDataOf(pod, this.state)
+    if (data === undefined || (data.isPinned && isInPlace)) return
+    this.#add("data-lost", pod, () => ({
+      cause: isInPlace ? `Its pod moves away from ${data.what}.` : `The old node takes ${data.what} with it.`,
+      remedy: data.isPinned
+        ? "Upgrade that node in place (--surge 0), or copy the data elsewhere first."
+        : "Move the data to a volume that every node can reach."
+    }))
+  }
+
+  /** Adds the harms that last to the end. */
+  finish(): void {
+    const { state } = this
+    if (this.#step === undefined) return
+    const podsByWorkload = groupBy(state.all("pods"), (pod) => this.#workloadOf(pod))
+    for (const [subject, tracked] of this.#tracked) {
+      for (const kind of tracked.open.keys()) this.find(kind, subject)!.lasted_ms = undefined
+      const pods = podsByWorkload.get(subject) ?? []
+      const nodes = [...((this.find("waited", subject) ?? this.find("fewer", subject))?.nodes ?? [])]
+      const unplaced = pods.findLast(isUnschedulable)
+      if (unplaced !== undefined && tracked.unplaced.size > tracked.before.unplaced) {
+        this.#addFinal("no-node", unplaced, { ...whyUnplaced(unplaced, state), nodes })
+      } else if (tracked.keepsReplicas && tracked.ready.size < tracked.before.ready) {
+        const unready = pods.findLast(({ metadata }) => !tracked.ready.has(metadata.uid))
+        this.#addFinal("missing", unready ?? tracked.last, { ...this.#whyMissing(subject, unready), nodes })
+      }
+    }
+  }
+
+  #addFinal(kind: HarmKind, pod: Pod, found: Explanation & Pick<Harm, "nodes">): void {
+    this.#draining = undefined
+    this.#add(kind, pod, () => found)
+  }
+
+  #whyMissing(subject: string, unready: Pod | undefined): Explanation & Pick<Harm, "isUnexplained"> {
+    const { state } = this
+    if (unready !== undefined) return whyUnready(unready, state)
+    const workload = state.workloads.find((candidate) => nameOf(candidate) === subject)
+    const lead = "No replacement is created"
+    const remedy = "Remove what keeps its pods from being created."
+    // The API server has refused the copy of a pod, which a real owner may not send.
+    if (workload === undefined) return { cause: `${lead}.`, remedy, isUnexplained: true }
+    return { cause: `${shortfall(workload, state, lead).message}.`, remedy }
+  }
+}

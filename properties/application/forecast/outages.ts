@@ -1,0 +1,79 @@
+/** Why a workload has no ready replica for a while, and what its pods leave behind on a node. */
+import type { Step } from "#model/events/steps.ts"
+import type { Pod } from "#model/objects/pod.ts"
+import { containersOf } from "#model/objects/pod/roles.ts"
+import { isForOneNode } from "#model/objects/volume-constants.ts"
+import { reaches, volumesOf } from "#properties/application/forecast/placement.ts"
+import { budgetsOf, type Explanation } from "#properties/application/forecast/workloads.ts"
+import type { ApplicationState } from "#properties/application/state.ts"
+import { nameOf } from "#properties/framework/property/declaration.ts"
+
+const spreadBy = (key: string): string => `Spread them with a topologySpreadConstraint on ${key}.`
+
+/** `pod` was the last of the `replicas` that were ready. */
+export const whyDown = (pod: Pod, replicas: number, step: Step, state: ApplicationState): Explanation => {
+  if (replicas === 1) {
+    const [claim] = volumesOf(pod, state).find(([, volume]) => isForOneNode(volume)) ?? []
+    if (claim === undefined) {
+      return { cause: "It has one ready replica.", remedy: "Run 2, with a PodDisruptionBudget of maxUnavailable: 1." }
+    }
+    return {
+      cause: `It has one ready replica, with the claim ${claim} that only one node can use.`,
+      remedy: "Plan for this outage, or replicate the data in the application."
+    }
+  }
+  const all = `All its ${replicas} ready replicas`
+  if (step.type === "loseZone") {
+    return { cause: `${all} are in that zone.`, remedy: spreadBy("topology.kubernetes.io/zone") }
+  }
+  if ("node" in step) return { cause: `${all} are on that node.`, remedy: spreadBy("kubernetes.io/hostname") }
+  if (step.type !== "replaceNodes") {
+    return { cause: `${all} stop before a new one is ready.`, remedy: "Replace its pods one at a time." }
+  }
+  const [budget] = budgetsOf(pod, state)
+  if (budget === undefined) {
+    return {
+      cause: `${all} are evicted before a replacement is ready, because no PodDisruptionBudget covers them.`,
+      remedy: "Add a PodDisruptionBudget with maxUnavailable: 1."
+    }
+  }
+  return {
+    cause: `${all} are evicted before a replacement is ready, which ${nameOf(budget)} allows.`,
+    remedy: "Give the workload a budget of its own, with maxUnavailable: 1."
+  }
+}
+
+/** Pods mount these directories of a node to reach the node's software, and keep no data there. */
+const systemPath =
+  /^\/(?:$|(?:dev|etc|lib|proc|run|sys|usr|opt\/cni|var\/(?:run|log|lib\/(?:kubelet|docker|containerd)))(?:\/|$))/
+
+/** What a pod has on the disks of its node. `isPinned`: the scheduler keeps the pod with it. */
+export const localDataOf = (
+  pod: Pod,
+  state: ApplicationState
+): { readonly what: string; readonly isPinned: boolean } | undefined => {
+  const nodes = state.all("nodes")
+  for (const [claim, volume] of volumesOf(pod, state)) {
+    const { hostPath, local, nodeAffinity } = volume.spec
+    const terms = nodeAffinity?.required?.nodeSelectorTerms ?? []
+    const values = terms.flatMap(({ matchExpressions = [] }) => matchExpressions).flatMap(({ values = [] }) => values)
+    const own = state.get("nodes", "", pod.spec.nodeName ?? "")
+    const namesHost = [pod.spec.nodeName, own?.metadata.labels?.["kubernetes.io/hostname"]].some((name) =>
+      values.includes(name ?? "")
+    )
+    const isOnOneNode = namesHost && nodes.filter((node) => reaches(node, volume)).length === 1
+    if (isOnOneNode || (hostPath ?? local) !== undefined) {
+      return { what: `the local volume of its claim ${claim}`, isPinned: terms.length > 0 }
+    }
+  }
+  const isWritten = (volume: string): boolean =>
+    containersOf(pod.spec).some(({ volumeMounts = [] }) =>
+      volumeMounts.some(({ name, readOnly }) => name === volume && readOnly !== true)
+    )
+  const { hostPath } =
+    pod.spec.volumes?.find(
+      ({ hostPath, name }) =>
+        hostPath && hostPath.type !== "Socket" && !systemPath.test(hostPath.path) && isWritten(name)
+    ) ?? {}
+  return hostPath && { what: `the hostPath ${hostPath.path}`, isPinned: false }
+}

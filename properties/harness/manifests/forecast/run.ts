@@ -1,0 +1,102 @@
+/** plimsoll check -f with a snapshot: plays the upgrade of its nodes and the other disruptions. */
+import { requirableClaims, upgradeClaims } from "#properties/application/forecast/claims.ts"
+import { soughtProperty } from "#properties/application/forecast/claims.ts"
+import { select } from "#properties/harness/engine/check/selection.ts"
+import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
+import { loadChoice } from "#properties/harness/engine/mode/user-properties.ts"
+import { runYielding } from "#properties/harness/engine/processes/slices.ts"
+import { probeDirectory } from "#properties/harness/engine/report/outcome.ts"
+import type { Report } from "#properties/harness/engine/report/report.ts"
+import { disruptionsOf, type Settings, upgradedNodes } from "#properties/harness/manifests/forecast/plan.ts"
+import { type Drain, play } from "#properties/harness/manifests/forecast/play.ts"
+import { forecastReport } from "#properties/harness/manifests/forecast/report.ts"
+import { type Ran, resultsOf } from "#properties/harness/manifests/forecast/results.ts"
+import { parseFaults, parseRequirements } from "#properties/harness/manifests/application/flags.ts"
+import type { ManifestsFlags } from "#properties/harness/manifests/flags.ts"
+import { readSettings } from "#properties/harness/manifests/settings.ts"
+import type { Loaded } from "#properties/harness/manifests/snapshot.ts"
+
+/** A snapshot of up to so many pods is upgraded in `defaultOrders` more orders. */
+const smallSnapshotPods = 500
+const defaultOrders = 2
+/** The time in which the user's liveness properties must come true after the last step. */
+const healed_ms = 15 * 60_000
+
+const refuseFlagsOfManifests = (flags: ManifestsFlags): void => {
+  const { allProperties, confirm, from, kustomize, set, suggest, values } = flags
+  const given = {
+    "all-properties": allProperties,
+    confirm,
+    suggest,
+    from: from.length,
+    kustomize: kustomize.length,
+    set: set.length,
+    values: values.length
+  }
+  const [name] = Object.entries(given).find(([, value]) => Number(value) > 0) ?? []
+  if (name !== undefined) throw new BadInput({ message: `--${name} needs manifests, and the input is a snapshot` })
+}
+
+const settingsOf = (flags: ManifestsFlags, { topology }: Loaded): Settings => {
+  const { parallel = 1, runs, seed, surge = 1 } = flags
+  const isSmall = topology.snapshot.objects.filter(({ kind }) => kind === "Pod").length <= smallSnapshotPods
+  const faults = parseFaults(flags.faults)
+  return {
+    surge,
+    parallel,
+    seed,
+    orders: runs ?? (isSmall ? defaultOrders : 0),
+    faults: flags.faults === undefined ? undefined : faults,
+    requirements: parseRequirements(flags.expect, faults)
+  }
+}
+
+/** Rejects with BadInput. */
+export const checkSnapshot = async (loaded: Loaded, flags: ManifestsFlags, context: ModeContext): Promise<Report> => {
+  const { began_ms, out, progress, signal } = context
+  refuseFlagsOfManifests(flags)
+  const settings = settingsOf(flags, loaded)
+  const disruptions = disruptionsOf(loaded, settings)
+  const builtIn = [...upgradeClaims, ...requirableClaims].map(({ id }) => soughtProperty({ property: id, object: "" }))
+  const { ids, own } = select(builtIn, await loadChoice(flags))
+  const properties = own.filter(({ id }) => ids.has(id))
+  const waivers = flags.config === undefined ? [] : readSettings(flags.config).waivers
+  probeDirectory(out.path)
+
+  const nodes = upgradedNodes(loaded).length
+  const limit_ms = (flags.minutes ?? Infinity) * 60_000
+  const ran: Array<Ran> = []
+  const isFailed = (): boolean => resultsOf(loaded, ran, settings.requirements).some(({ claim }) => claim !== undefined)
+  for (const planned of disruptions) {
+    const isOver = performance.now() - began_ms > limit_ms || (flags.failFast && isFailed())
+    if (signal.aborted || (ran.length > 0 && isOver)) break
+    const disruption = properties.length === 0 ? planned : { ...planned, input: { ...planned.input, healed_ms } }
+    const say = (share: number, text: string): void => progress.update((ran.length + share) / disruptions.length, text)
+    const onDrain = ({ length }: ReadonlyArray<Drain>): void =>
+      say(length / nodes, `${disruption.title}: node ${length} of ${nodes}`)
+    say(0, disruption.title)
+    const played = await runYielding(play(disruption.input, { properties, signal, onDrain }))
+    const [rejection] = played.rejections
+    if (rejection !== undefined)
+      throw new BadInput({ message: `the API server refuses ${rejection.subject}: ${rejection.message}` })
+    ran.push({ disruption, played })
+  }
+  const skipped = flags.failFast && isFailed() ? 0 : disruptions.length - ran.length
+  const wall_ms = performance.now() - began_ms
+  const isSelected = (id: string): boolean => ids.has(id)
+  return forecastReport(
+    {
+      loaded,
+      settings,
+      ran,
+      skipped,
+      isSelected,
+      ownProperties: properties,
+      waivers,
+      input: flags.filename[0],
+      wall_ms
+    },
+    context
+  )
+}

@@ -1,0 +1,213 @@
+/** Loads a snapshot of a real cluster as the topology of a run. See docs/node-upgrade.md. */
+import type { Line } from "#model/events.ts"
+import type { Snapshot } from "#model/events/snapshot.ts"
+import { type ApiObject, isKind, keyOf } from "#model/kinds.ts"
+import { builtInKind, isDefinition, locate, resourcesFor } from "#model/kinds/catalogue.ts"
+import { epoch_ms } from "#model/limits.ts"
+import { isActive, isOver } from "#model/objects/pod/phase.ts"
+import { zoneLabel } from "#model/objects/taints.ts"
+import { workloadOf } from "#properties/application/forecast/workloads.ts"
+import { ApplicationState } from "#properties/application/state.ts"
+import { nameOf } from "#properties/framework/property/declaration.ts"
+import { count } from "#properties/harness/engine/counts.ts"
+import { BadInput, nameOf as fileName } from "#properties/harness/engine/files/bad-input.ts"
+import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
+import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
+import { placedLater } from "#properties/harness/manifests/scenario.ts"
+import { readParts } from "#properties/harness/manifests/render.ts"
+import { forApply, type Manifest } from "#properties/harness/manifests/render/manifest.ts"
+import { isStored } from "#properties/harness/judge/read/observations.ts"
+import { assumptionsOf, type Gap, gapsOf, whyUnmodelled } from "#properties/harness/manifests/snapshot/gaps.ts"
+import { describedNodes, type Nodes } from "#properties/harness/manifests/snapshot/nodes.ts"
+import { type ClusterState, type Found, readClusterState } from "#properties/harness/manifests/snapshot/read.ts"
+import { withRevisions } from "#properties/harness/manifests/snapshot/revisions.ts"
+import { NumberedStandIns } from "#properties/harness/manifests/snapshot/stand-ins.ts"
+import { asStored, type Times } from "#properties/harness/manifests/snapshot/stored.ts"
+import { absentNodes, suppliedFor, withProvisioners } from "#properties/harness/manifests/snapshot/supplied.ts"
+import { trustedCoverage } from "#properties/harness/manifests/snapshot/partial-lists.ts"
+
+export const snapshotLimits = { nodes: 300, pods: 10_000 } as const
+
+/** These can change what a disruption does to the pods. Each owner comes before its dependents. */
+export const decidingResources: ReadonlyArray<string> = (
+  "namespaces nodes csinodes priorityclasses runtimeclasses storageclasses serviceaccounts configmaps secrets " +
+  "limitranges resourcequotas persistentvolumes persistentvolumeclaims horizontalpodautoscalers cronjobs deployments " +
+  "replicasets replicationcontrollers statefulsets daemonsets controllerrevisions jobs poddisruptionbudgets pods"
+).split(" ")
+
+/** The simulated control plane makes these itself, or cannot act on them without the programs behind them. */
+const neverRestored: ReadonlySet<string> = new Set(
+  (
+    "events leases endpoints endpointslices ipaddresses servicecidrs apiservices volumeattachments csidrivers " +
+    "csistoragecapacities resourceslices resourceclaims"
+  ).split(" ")
+)
+const configuresAdmission = /webhookconfigurations$|admissionpolic(?:ies|ybindings)$/
+
+export interface Options {
+  readonly cluster?: Nodes
+  readonly covers?: ReadonlyArray<string> | undefined
+  /** The namespace of manifests that name none. */
+  readonly namespace?: string | undefined
+  /** Restores only the deciding resources. */
+  readonly isLean?: boolean
+}
+
+export interface Loaded {
+  readonly topology: Topology & { readonly snapshot: Snapshot }
+  /** The manifests beside the snapshot. They are applied to the restored cluster. */
+  readonly manifests: ReadonlyArray<Manifest>
+  readonly assumptions: ReadonlyArray<string>
+  readonly gaps: ReadonlyArray<Gap>
+  /** By subject, such as "Deployment shop/web": why nothing can be said about it. */
+  readonly unmodelled: ReadonlyMap<string, string>
+  readonly notes: ReadonlyArray<string>
+}
+
+const timeFields = ["lastTransitionTime", "lastHeartbeatTime", "lastUpdateTime"]
+
+const timesOf = ({ ended_ms, found }: ClusterState): Times => {
+  const all = found.flatMap(({ object }) => [
+    ...["metadata.creationTimestamp", "spec.renewTime", "lastTimestamp"].map((path) => fieldOf(object, path)),
+    ...[fieldOf(object, "status.conditions")].flat().flatMap((one) => timeFields.map((name) => fieldOf(one, name)))
+  ])
+  const times = [ended_ms ?? NaN, ...all.map((time) => Date.parse(String(time)))].filter((time_ms) => time_ms > 0)
+  if (times.length === 0) return { oldest_ms: epoch_ms, taken_ms: epoch_ms }
+  const taken_ms = 1_000 * Math.ceil(times.reduce((a, b) => Math.max(a, b)) / 1_000)
+  return { oldest_ms: times.reduce((a, b) => Math.min(a, b)), taken_ms }
+}
+
+const refuseLarge = (found: ReadonlyArray<Found>): void => {
+  for (const [resource, limit] of Object.entries(snapshotLimits)) {
+    const size = found.filter((one) => one.resource === resource).length
+    if (size <= limit) continue
+    throw new BadInput({
+      message: `the snapshot has ${count(size)} ${resource}, and the limit is ${count(limit)}`
+    })
+  }
+}
+
+const rankOf = (object: ApiObject): number => {
+  const resource = locate(object.apiVersion, object.kind)?.resource ?? ""
+  if (isDefinition(object)) return -1
+  return decidingResources.includes(resource) ? decidingResources.indexOf(resource) : decidingResources.length
+}
+
+/** Names each object's workload as a run does. */
+const subjectsIn = (objects: ReadonlyArray<ApiObject>): ((object: ApiObject) => string) => {
+  const state = new ApplicationState()
+  for (const object of objects) {
+    const resource = locate(object.apiVersion, object.kind)?.resource
+    const event = { type: "object.created", resource, key: keyOf(object), object }
+    if (resource !== undefined && decidingResources.includes(resource)) state.onEvent({ at_ms: 0, event } as Line)
+  }
+  return (object) => (isKind(object, "Pod") ? workloadOf(object, state) : nameOf(state.rootOf(object)))
+}
+
+const topologyOf = (snapshot: Snapshot, { taken_ms }: Times): Loaded["topology"] => ({
+  etcds: 1,
+  apiServers: 1,
+  schedulers: 1,
+  controllerManagers: 1,
+  store: "abstract",
+  leaderElect: false,
+  addonsElect: false,
+  workers: snapshot.objects
+    .filter((object) => isKind(object, "Node"))
+    .map(({ metadata: { labels, name } }) => ({ name, zone: labels?.[zoneLabel] ?? "", capacity: {} })),
+  hasStorage: true,
+  hasStorageClasses: false,
+  hasFastPulls: true,
+  resources: resourcesFor(snapshot.objects),
+  programs: [],
+  // The file cannot show the exemptions of the real API server.
+  disabledAdmissionPlugins: ["PodSecurity"],
+  nodeLimits: { volumesPerNode_max: 127, evictionSoft_bytes: 0, isReliable: true },
+  epoch_ms: taken_ms,
+  snapshot
+})
+
+const manifestsBeside = (state: ClusterState, standIns: NumberedStandIns, { namespace = "default" }: Options) => {
+  const parts = readParts(state.manifestPaths, { namespace })
+  const problem = parts.find((part) => part.problem !== undefined)?.problem
+  if (problem !== undefined) throw problem
+  const written = forApply(parts.flatMap(({ manifests }) => manifests).filter(({ object }) => !isStored(object)))
+  const masked = written.map((manifest) => ({ ...manifest, object: standIns.applyTo(manifest.object) }))
+  return masked.map((manifest) => placedLater(manifest, masked, namespace))
+}
+
+const load = (state: ClusterState, found: ReadonlyArray<Found>, options: Options): Loaded => {
+  const times = timesOf(state)
+  const standIns = new NumberedStandIns()
+  const problems = new Map<ApiObject, string>()
+  const store = (some: ReadonlyArray<Found>): ReadonlyArray<ApiObject> =>
+    some.flatMap(({ object: given, resource }) => {
+      const named = { ...given, kind: builtInKind(resource)?.kind ?? given.kind } as ApiObject
+      const { object, problem } = asStored({ resource, object: standIns.applyTo(named) }, times)
+      if (problem !== undefined && decidingResources.includes(resource)) problems.set(object ?? named, problem)
+      return object ?? []
+    })
+  const isRestored = ({ resource }: Found): boolean =>
+    options.isLean === true
+      ? decidingResources.includes(resource)
+      : !neverRestored.has(resource) && !configuresAdmission.test(resource)
+  const all = store(found.filter(isRestored))
+  const covers = trustedCoverage(state, all)
+  const definitions = all.filter(isDefinition)
+  const nodes = new Set(all.filter((object) => isKind(object, "Node")).map(keyOf))
+  const given = all
+    .filter(({ apiVersion, kind }) => locate(apiVersion, kind, definitions) !== undefined)
+    .filter((object) => !isKind(object, "Pod") || !isOver(object) || nodes.has(object.spec.nodeName ?? ""))
+  const supplied = store([...absentNodes(given), ...suppliedFor(given, covers)])
+  const objects = withRevisions(withProvisioners([...given, ...supplied])).toSorted((a, b) => rankOf(a) - rankOf(b))
+
+  const pods = objects.filter((object) => isKind(object, "Pod")).filter(isActive)
+  const namespaces = [...new Set(pods.map(({ metadata }) => metadata.namespace))]
+  const complete = ["configmaps", "secrets"].flatMap((resource) =>
+    namespaces.filter((namespace) => covers(resource, namespace)).map((namespace) => `${resource}/${namespace}`)
+  )
+  const subjectOf = subjectsIn(objects)
+  const unmodelled = new Map([
+    ...pods.flatMap((pod) => {
+      const why = whyUnmodelled(pod, covers)
+      return why === undefined ? [] : [[subjectOf(pod), why] as const]
+    }),
+    ...[...problems].map(
+      ([object, problem]) => [subjectOf(object), `the API server would refuse it: ${problem}`] as const
+    )
+  ])
+  const snapshot = { objects, complete }
+  return {
+    topology: topologyOf(snapshot, times),
+    manifests: manifestsBeside(state, standIns, options),
+    assumptions: assumptionsOf(snapshot, times.taken_ms),
+    gaps: gapsOf(given, supplied, covers),
+    unmodelled,
+    notes: state.notes
+  }
+}
+
+/** Undefined if the paths are no snapshot: they have no exported pod whose Node is known. Rejects with BadInput. */
+export const loadSnapshot = async (
+  paths: ReadonlyArray<string>,
+  options: Options = {}
+): Promise<Loaded | undefined> => {
+  const state = await readClusterState(paths, options.covers)
+  if (state === undefined) return undefined
+  const placed = state.found.flatMap(({ object, resource }) =>
+    resource === "pods" && fieldOf(object, "status.phase") !== undefined ? [fieldOf(object, "spec.nodeName")] : []
+  )
+  const nodesIn = (found: ReadonlyArray<Found>): ReadonlySet<unknown> =>
+    new Set(found.filter(({ resource }) => resource === "nodes").map(({ object }) => object.metadata.name))
+  const own = nodesIn(state.found)
+  const described = placed.length === 0 ? [] : describedNodes(options.cluster)
+  const found = [...state.found, ...described.filter(({ object }) => !own.has(object.metadata.name))]
+  const nodes = nodesIn(found)
+  if (!placed.some((node) => nodes.has(node))) {
+    if (state.isDump) return undefined
+    const lacks = placed.length === 0 ? "has no pod" : "lacks the Nodes of its pods; give them with --cluster"
+    throw new BadInput({ message: `${paths.map(fileName).join(", ")} ${lacks}` })
+  }
+  refuseLarge(found)
+  return load(state, found, options)
+}

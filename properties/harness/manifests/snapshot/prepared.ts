@@ -1,0 +1,46 @@
+/** A snapshot as the application of a scenario or of a served session. */
+import { resourcesFor } from "#model/kinds/catalogue.ts"
+import { plural } from "#properties/harness/engine/counts.ts"
+import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
+import type { Prepared } from "#properties/harness/manifests/application/prepare.ts"
+import type { Loaded } from "#properties/harness/manifests/snapshot.ts"
+import { restoredIn } from "#properties/harness/manifests/application/objects.ts"
+
+export const snapshotCommand = "plimsoll record --snapshot --out cluster.ndjson.gz"
+
+export interface PreparedSnapshot extends Prepared {
+  /** What the snapshot cannot show. */
+  readonly undecided: ReadonlyArray<string>
+}
+
+export const preparedSnapshot = (loaded: Loaded): PreparedSnapshot => {
+  const { assumptions, gaps, manifests, notes, topology, unmodelled } = loaded
+  const restored = restoredIn(topology)
+  const objects = manifests.map(({ object }) => object)
+  const services = restored.filter(({ kind }) => kind === "Service")
+  return {
+    application: {
+      topology: { ...topology, resources: resourcesFor([...restored, ...objects]) },
+      objects,
+      // The selector of a Service may match pods that the snapshot lacks.
+      uncheckedServices: gaps.some(({ about }) => about === "pods")
+        ? services.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`)
+        : []
+    },
+    sources: new Map(manifests.map((manifest) => [subjectOf(manifest.object), manifest])),
+    notes: [
+      `restored from a snapshot of ${plural(restored.length, "object")}`,
+      ...notes,
+      ...assumptions.map((assumption) => `assumed: ${assumption}`)
+    ],
+    notSimulated: [
+      "requests to Services, and Kubernetes' own properties: no container runs in a cluster from a snapshot",
+      ...[...unmodelled].map(([subject, why]) => `${subject}: ${why}`)
+    ],
+    undecided: gaps.map(({ message }) => `${message}; ${snapshotCommand} takes a full snapshot`),
+    warnings: [],
+    kindsWithoutDefinition: [],
+    waivers: [],
+    providers: new Map()
+  }
+}

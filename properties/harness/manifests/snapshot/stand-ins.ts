@@ -1,0 +1,53 @@
+/** Replaces the values of Secrets, ConfigMaps and `env` by numbered stand-ins. Equal values get equal ones. */
+import { Predicate } from "effect"
+
+/** These annotations hold a whole manifest, with its values. */
+const manifestAnnotations: ReadonlySet<string> = new Set([
+  "kubectl.kubernetes.io/last-applied-configuration",
+  "kapp.k14s.io/original",
+  "objectset.rio.cattle.io/applied",
+  "banzaicloud.com/last-applied",
+  "openshift.io/token-secret.value"
+])
+
+const mapValues = (record: object, change: (value: unknown, key: string) => unknown): Record<string, unknown> =>
+  Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value, key)]))
+
+export class NumberedStandIns {
+  readonly #numbers = new Map<string, number>()
+
+  #textFor(value: unknown): string {
+    const text = String(value ?? "")
+    if (text === "") return text
+    if (!this.#numbers.has(text)) this.#numbers.set(text, this.#numbers.size + 1)
+    return `stand-in-${this.#numbers.get(text)}`
+  }
+
+  /** The object, at any depth, without the values of `env` and without copies of manifests. */
+  #masked(value: unknown, key = ""): unknown {
+    if (Array.isArray(value)) {
+      return value.map((item) =>
+        key === "env" && Predicate.hasProperty(item, "value")
+          ? { ...item, value: this.#textFor(item.value) }
+          : this.#masked(item)
+      )
+    }
+    if (!Predicate.isObject(value)) return value
+    const kept = Object.entries(value).filter(
+      ([name]) => name !== "managedFields" && !(key === "annotations" && manifestAnnotations.has(name))
+    )
+    return mapValues(Object.fromEntries(kept), (inner, name) => this.#masked(inner, name))
+  }
+
+  applyTo<O extends { readonly kind: string }>(object: O): O {
+    const masked = this.#masked(object) as Record<string, unknown>
+    if (object.kind !== "Secret" && object.kind !== "ConfigMap") return masked as O
+    for (const field of ["data", "binaryData", "stringData"]) {
+      const values = masked[field]
+      const isEncoded = field === "binaryData" || (field === "data" && object.kind === "Secret")
+      if (!Predicate.isObject(values)) continue
+      masked[field] = mapValues(values, (value) => (isEncoded ? btoa(this.#textFor(value)) : this.#textFor(value)))
+    }
+    return masked as O
+  }
+}
