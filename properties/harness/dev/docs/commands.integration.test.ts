@@ -147,7 +147,7 @@ it("the installed package checks the example controller and the example recordin
 })
 
 const pagesWithOutput = ["debugging", "histories", "manifests", "model-checking", "own-implementation", "real-clusters",
-  "own-design", "scenarios", "writing-properties"]
+  "node-upgrade", "own-design", "scenarios", "writing-properties"]
 it.each(pagesWithOutput)("docs/%s.md shows real output", async (page) => {
   const blocks = blocksOf(`docs/${page}.md`).filter(({ lang }) => lang === "console")
   expect(blocks).not.toEqual([])
