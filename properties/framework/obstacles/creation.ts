@@ -126,7 +126,9 @@ export const toCreation: ReadonlyArray<Obstacle<Workload>> = [
     undecidedBy: refusesBy("serviceaccounts"),
     applies: ({ metadata, spec }, { history, now }) => {
       const name = spec?.template?.spec?.serviceAccountName || defaultAccount
-      const isKnown = history.covers("serviceaccounts", metadata.namespace)
+      // A cluster without any ServiceAccount does not run the admission plugin.
+      const isKnown =
+        history.changes.includes("serviceaccounts") && history.covers("serviceaccounts", metadata.namespace)
       return isKnown && !now.serviceaccounts.named(`${metadata.namespace}/${name}`)
     }
   },
