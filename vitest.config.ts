@@ -48,10 +48,13 @@ const sampled = ["properties/epoch.test.ts", "properties/harness/engine/{bugs/ca
 
 /** The V8 settings of the command; and "plimsoll" resolves to the source instead of dist/. */
 const nodeFlags = [
-  "--max-semi-space-size=64", "--no-allocation-site-pretenuring", "--single-threaded-gc",
+  "--max-semi-space-size=64",
+  "--no-allocation-site-pretenuring",
+  "--single-threaded-gc",
   "--conditions=plimsoll-source",
   // A worker lives long, and returns to the same code. These trade memory for CPU time.
-  "--no-flush-bytecode", "--heap-growing-percent=300"
+  "--no-flush-bytecode",
+  "--heap-growing-percent=300"
 ]
 /** These save CPU time but lengthen the pauses, which the other projects' tests in real time would notice. */
 const unitFlags = [...nodeFlags, "--min-semi-space-size=64", "--no-incremental-marking"]
@@ -59,19 +62,40 @@ const unitFlags = [...nodeFlags, "--min-semi-space-size=64", "--no-incremental-m
 export default defineConfig({
   test: {
     projects: [
-      { extends: true, test: {
-        name: "unit", include: tests("*.test.ts"), exclude: [...commands, ...simulations, ...integration],
-        execArgv: unitFlags, provide: { runsSample: true }
-      } },
-      { extends: true, test: {
-        name: "simulations", include: [...simulations, ...sampled], testTimeout: 0, hookTimeout: 0,
-        execArgv: unitFlags, provide: { runsSample: false }, setupFiles: isCi ? [".toolchain/lowest-priority.js"] : []
-      } },
+      {
+        extends: true,
+        test: {
+          name: "unit",
+          include: tests("*.test.ts"),
+          exclude: [...commands, ...simulations, ...integration],
+          execArgv: unitFlags,
+          provide: { runsSample: true }
+        }
+      },
+      {
+        extends: true,
+        test: {
+          name: "simulations",
+          include: [...simulations, ...sampled],
+          testTimeout: 0,
+          hookTimeout: 0,
+          execArgv: unitFlags,
+          provide: { runsSample: false },
+          setupFiles: isCi ? [".toolchain/lowest-priority.js"] : []
+        }
+      },
       { extends: true, test: { name: "commands", include: commands, exclude: integration } },
-      { extends: true, test: {
-        name: "integration", include: integration, exclude: simulations, testTimeout: 600_000, hookTimeout: 600_000,
-        env: { PATH: [fileURLToPath(new URL(".ci/tools/bin", import.meta.url)), process.env["PATH"]].join(delimiter) }
-      } }
+      {
+        extends: true,
+        test: {
+          name: "integration",
+          include: integration,
+          exclude: simulations,
+          testTimeout: 600_000,
+          hookTimeout: 600_000,
+          env: { PATH: [fileURLToPath(new URL(".ci/tools/bin", import.meta.url)), process.env["PATH"]].join(delimiter) }
+        }
+      }
     ],
     reporters: isCi ? ["default", "./.toolchain/no-skips.js"] : ["minimal"],
     sequence: { sequencer: LongestFirst },

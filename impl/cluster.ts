@@ -35,7 +35,7 @@ import { heartbeatsEvery } from "#model/objects/heartbeats.ts"
 import type { Node, Taint } from "#model/objects/node.ts"
 import type { ProgramRules } from "#model/objects/programs/settings.ts"
 import type { NodeLimits } from "#model/events/node-limits.ts"
-import { idleControllers, Restored } from "#impl/snapshot.ts"
+import { idleControllers, Restored } from "#impl/cluster/snapshot.ts"
 import type { Snapshot } from "#model/events/snapshot.ts"
 import { epoch_ms } from "#model/limits.ts"
 
@@ -304,7 +304,10 @@ export const build = (
   }
   const addSuccessor = (old: Node, name: string): void => {
     if (restored !== undefined) restored.addSuccessor(world, old, name)
-    else addWorker(world, { ...workers.find((worker) => worker.name === old.metadata.name)!, name }, parts, topology)
+    else {
+      const worker = workers.find((one) => one.name === old.metadata.name)!
+      addWorker(world, { ...worker, name }, parts, topology, agentRelay)
+    }
     world.machines.get(name)!.hardware.host.switchOn()
   }
   return { world, restored, addSuccessor }

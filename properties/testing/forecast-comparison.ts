@@ -10,6 +10,7 @@ import type { Line } from "#model/events.ts"
 import type { Step } from "#model/events/steps.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { Random } from "#properties/harness/engine/generators/directed/random.ts"
+import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { runBlocking } from "#properties/harness/engine/processes/slices.ts"
 import { targetOf } from "#properties/harness/manifests/application/objects.ts"
 import { prepare } from "#properties/harness/manifests/application/prepare.ts"
@@ -19,7 +20,7 @@ import { play, type Played } from "#properties/harness/manifests/forecast/play.t
 import { undecidedSubjects } from "#properties/harness/manifests/forecast/results.ts"
 import { parseManifests } from "#properties/harness/manifests/render.ts"
 import { loadSnapshot } from "#properties/harness/manifests/snapshot.ts"
-import { hostKey, writtenList, zoneKey } from "#properties/testing/snapshots.ts"
+import { hostKey, writtenList, zoneKey } from "#properties/harness/dev/exported-clusters.ts"
 
 const placements = (labels: object): ReadonlyArray<object> => {
   const labelSelector = { matchLabels: labels }
@@ -82,7 +83,7 @@ const compared: ReadonlySet<string> = new Set(["blocked", "no-node", "missing", 
 const harmsOf = ({ harms }: Played): ReadonlyArray<string> =>
   harms.filter(({ kind }) => compared.has(kind)).map(({ kind, subject }) => `${kind} ${subject}`)
 
-const actualRun = (seed: number): { readonly played: Played; readonly file: string; readonly surge: number } => {
+const generatedRun = (seed: number): { readonly input: RunInput; readonly surge: number } => {
   const random = new Random(seed, "forecast")
   const objects = ["a", "b", "c", "d"].slice(random.below(2)).flatMap((name) => workloadOf(name, random))
   const manifests = parseManifests(JSON.stringify({ apiVersion: "v1", kind: "List", items: objects }))
@@ -112,6 +113,11 @@ const actualRun = (seed: number): { readonly played: Played; readonly file: stri
     { type: "replaceNodes", nodes, surge, parallel: 1, force: true }
   ]
   const input = withSimpleControlPlane(runInputFor({ ...application, topology }, steps, seed), {})
+  return { input: { ...input, healed_ms: 0 }, surge }
+}
+
+/** The snapshot is taken when the third step begins. */
+const actualRun = (input: RunInput): { readonly played: Played; readonly file: string } => {
   const stored = new Map<string, object>()
   let file = ""
   const listen = ({ entity, event }: Line): void => {
@@ -120,8 +126,8 @@ const actualRun = (seed: number): { readonly played: Played; readonly file: stri
     else if (isChange(event) && !["secrets", "controllerrevisions"].includes(event.resource))
       stored.set(entity, event.object)
   }
-  const played = runBlocking(play({ ...input, healed_ms: 0 }, { listen, firstStep: steps.length }))
-  return { played, file, surge }
+  const played = runBlocking(play(input, { listen, firstStep: input.script!.steps.length }))
+  return { played, file }
 }
 
 export interface Comparison {
@@ -136,9 +142,16 @@ export interface Comparison {
   readonly undecided: ReadonlyArray<string>
 }
 
-/** The forecast has the default settings, apart from the number of surge nodes. */
-export const compareForecast = async (seed: number): Promise<Comparison> => {
-  const { file, played, surge } = actualRun(seed)
+/**
+ * The forecast has the default settings, apart from the number of surge nodes. `record` plays the run on other
+ * components than the simulated ones, and returns the input that replays it.
+ */
+export const compareForecast = async (
+  seed: number,
+  record?: (input: RunInput) => Promise<RunInput>
+): Promise<Comparison> => {
+  const { input, surge } = generatedRun(seed)
+  const { file, played } = actualRun(record === undefined ? input : await record(input))
   const loaded = (await loadSnapshot([file], { covers: ["pdb,all-namespaces"], isLean: true }))!
   rmSync(dirname(file), { recursive: true })
   const settings = { surge, parallel: 1, orders: 2, seed: 1, faults: undefined, requirements: [] }

@@ -56,7 +56,9 @@ export const nodesText = (nodes: ReadonlyArray<string>): string =>
 export const harmText = ({ kind, nodes, pod, workload }: Harm): string => {
   switch (kind) {
     case "blocked":
-      return `the drain of ${nodesText(nodes)} cannot remove pod ${pod} of ${workload}`
+      return nodes.length > 1
+        ? `the drains of ${nodesText(nodes)} cannot remove the pods of ${workload}`
+        : `the drain of ${nodesText(nodes)} cannot remove pod ${pod} of ${workload}`
     case "no-node":
       return `pod ${pod} has no node in the end`
     case "missing":

@@ -24,6 +24,7 @@ import { withRevisions } from "#properties/harness/manifests/snapshot/revisions.
 import { NumberedStandIns } from "#properties/harness/manifests/snapshot/stand-ins.ts"
 import { asStored, type Times } from "#properties/harness/manifests/snapshot/stored.ts"
 import { absentNodes, suppliedFor, withProvisioners } from "#properties/harness/manifests/snapshot/supplied.ts"
+import { withResolvedReferences } from "#properties/harness/manifests/snapshot/uids.ts"
 import { trustedCoverage } from "#properties/harness/manifests/snapshot/partial-lists.ts"
 
 export const snapshotLimits = { nodes: 300, pods: 10_000 } as const
@@ -151,7 +152,7 @@ const load = (state: ClusterState, found: ReadonlyArray<Found>, options: Options
     options.isLean === true
       ? decidingResources.includes(resource)
       : !neverRestored.has(resource) && !configuresAdmission.test(resource)
-  const all = store(found.filter(isRestored))
+  const all = withResolvedReferences(store(found.filter(isRestored)))
   const covers = trustedCoverage(state, all)
   const definitions = all.filter(isDefinition)
   const nodes = new Set(all.filter((object) => isKind(object, "Node")).map(keyOf))

@@ -9,9 +9,9 @@ import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 
 /**
- * The output of dev/record-store-requests.ts for kube-apiserver 1.34.3 on etcd 3.4.16, once with and once without
- * --watch-cache, and with --etcd-compaction-interval=5s. The clients created, applied, updated, deleted, listed and
- * watched ConfigMaps and Events: in pages, by name, and at an exact resourceVersion.
+ * The output of testing/small-store/record-requests.ts for kube-apiserver 1.34.3 on etcd 3.4.16, once with and once
+ * without --watch-cache, and with --etcd-compaction-interval=5s. The clients created, applied, updated, deleted, listed
+ * and watched ConfigMaps and Events: in pages, by name, and at an exact resourceVersion.
  */
 const recordedForms = [
   "Compact(revision)",

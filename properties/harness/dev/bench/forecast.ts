@@ -1,13 +1,13 @@
 /** The forecast for 100 nodes, relative to the step `upgrade` of release 0.6.0 on 40 nodes. */
-import { rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { mainOf } from "#properties/harness/dev/bench/campaign.ts"
 import type { Measured } from "#properties/harness/dev/bench/measured.ts"
 import { largeBudget_s, measureProcess } from "#properties/harness/dev/bench/process.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { workerGcFlags } from "#properties/harness/engine/processes/worker.ts"
-import { newDirectory } from "#properties/testing/cli.ts"
-import { budget, deployment, exported, node, podSpec, writtenList } from "#properties/testing/snapshots.ts"
+import { budget, deployment, exported, node, podSpec, writtenList } from "#properties/harness/dev/exported-clusters.ts"
 
 const replicas = 3
 
@@ -39,7 +39,7 @@ const usageOf = (checkout: string, ...args: ReadonlyArray<string>): ReturnType<t
 
 /** `base` is a checkout of release 0.6.0. */
 export const forecastBench = (base: string): ReadonlyArray<Measured> => {
-  const directory = newDirectory()
+  const directory = mkdtempSync(join(tmpdir(), "plimsoll-bench-"))
   const out = ["--out", join(directory, "out")]
   const scenario = join(directory, "upgrade.scenario.json")
   const manifests = applications(40, 15).filter(({ kind }) => kind !== "Pod" && kind !== "ReplicaSet")

@@ -19,7 +19,7 @@ import {
   volume,
   writtenList,
   zoneKey
-} from "#properties/testing/snapshots.ts"
+} from "#properties/harness/dev/exported-clusters.ts"
 
 const nodes = [node("n1"), node("n2"), node("n3")]
 const whole = ["--covers", "pdb,all-namespaces"]
@@ -84,6 +84,20 @@ describe("a snapshot that is left alone", () => {
       ...whole
     )
     expect(result).toMatchObject({ status: 0, undecided: [], harms: ["down Widget w"] })
+  })
+
+  it("tells objects apart to which a redactor has given one uid", async () => {
+    const items = [
+      ...nodes,
+      ...deployment("api", ["n1", "n2"]),
+      budget("api", { maxUnavailable: 1 }),
+      ...deployment("db", ["n1"], withClaim),
+      ...volume("data", zoneKey, "a"),
+      ...deployment("web", ["n3"], podSpec({ priorityClassName: "system-node-critical" })).slice(2)
+    ]
+    const redacted = JSON.parse(JSON.stringify(items).replaceAll(/"uid":"[^"]*"/g, '"uid":"0"'))
+    const { harms, status, undecided } = await forecast(redacted, ...whole)
+    expect([status, undecided, harms.toSorted()]).toEqual([0, [], ["down Deployment db", "down ReplicaSet web-1"]])
   })
 
   it("reports a change with its object, and still decides about the others", async () => {

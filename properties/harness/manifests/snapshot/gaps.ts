@@ -1,6 +1,6 @@
 /** What a snapshot cannot show, what is not modelled in it, and what a run therefore assumes. */
-import { Evidence } from "#impl/snapshot/evidence.ts"
-import { isAssumed } from "#impl/snapshot/assumed-owners.ts"
+import { Evidence } from "#impl/cluster/snapshot/evidence.ts"
+import { isAssumed } from "#impl/cluster/snapshot/assumed-owners.ts"
 import { belongsToNode, type Snapshot } from "#model/events/snapshot.ts"
 import { type ApiObject, isKind, keyOf } from "#model/kinds.ts"
 import { gapsIn } from "#model/objects/fields/gaps.ts"

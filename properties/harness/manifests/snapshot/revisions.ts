@@ -5,7 +5,7 @@
 import { Struct } from "effect"
 import { controllerOf, isSelected, ownerReference } from "#impl/controller/references.ts"
 import { revisionLabel, templateIn } from "#impl/controller/revisions.ts"
-import { ownLabelsOf } from "#impl/snapshot/injected.ts"
+import { ownLabelsOf } from "#impl/cluster/snapshot/injected.ts"
 import { type ApiObject, isKind, type Objects } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod, PodTemplate } from "#model/objects/pod.ts"

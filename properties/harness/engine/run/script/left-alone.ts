@@ -1,6 +1,6 @@
 /** Step 0 of a run from a snapshot: the cluster is left alone. A workload that was settled must not change. */
 import { Effect } from "effect"
-import type { Evidence } from "#impl/snapshot/evidence.ts"
+import type { Evidence } from "#impl/cluster/snapshot/evidence.ts"
 import type { Warning } from "#model/events/steps.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
 import { problemsOf } from "#properties/application.ts"

@@ -1,5 +1,5 @@
 /** Follows the changes of pods that matter to a user, and tells when no more are to be expected. */
-import { start_max_ms } from "#impl/snapshot/evidence.ts"
+import { start_max_ms } from "#impl/cluster/snapshot/evidence.ts"
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isReady } from "#model/objects/pod/phase.ts"

@@ -1,7 +1,7 @@
 /** Writes small clusters as `kubectl get -o json` exports them, for the tests and the benchmark of the forecast. */
-import { writeFileSync } from "node:fs"
+import { mkdtempSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { newDirectory } from "#properties/testing/cli.ts"
 
 type Fields = Record<string, any>
 
@@ -105,7 +105,10 @@ export const volume = (name: string, key: string, value: string): Array<Fields> 
   return [claim, exported("v1", "PersistentVolume", name, { spec, status: { phase: "Bound" } }, ofCluster)]
 }
 
-export const writtenList = (items: ReadonlyArray<object>, directory = newDirectory()): string => {
+export const writtenList = (
+  items: ReadonlyArray<object>,
+  directory = mkdtempSync(join(tmpdir(), "plimsoll-snapshot-"))
+): string => {
   const file = join(directory, "cluster.json")
   writeFileSync(file, JSON.stringify({ apiVersion: "v1", kind: "List", items }))
   return file

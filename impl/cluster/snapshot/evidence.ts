@@ -1,7 +1,7 @@
 /** What a snapshot shows about the things that the simulator cannot see: programs, webhooks and operators. */
 import { controllerOf } from "#impl/controller/references.ts"
 import { revisionLabel } from "#impl/controller/revisions.ts"
-import { Needs } from "#impl/snapshot/needs.ts"
+import { Needs } from "#impl/cluster/snapshot/needs.ts"
 import type { Snapshot } from "#model/events/snapshot.ts"
 import { type ApiObject, isKind, keyOf } from "#model/kinds.ts"
 import { hasCondition } from "#model/objects/conditions.ts"

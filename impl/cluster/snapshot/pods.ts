@@ -8,8 +8,14 @@ import { untilAnswered } from "#impl/client/until-answered.ts"
 import { controllerOf } from "#impl/controller/references.ts"
 import type { Informer } from "#impl/informer.ts"
 import type { ImageRegistry, Process } from "#impl/ports.ts"
-import type { Evidence } from "#impl/snapshot/evidence.ts"
-import { endedStatus, failingStatus, readiness, runningStatus, waitingStatus } from "#impl/snapshot/pod-status.ts"
+import type { Evidence } from "#impl/cluster/snapshot/evidence.ts"
+import {
+  endedStatus,
+  failingStatus,
+  readiness,
+  runningStatus,
+  waitingStatus
+} from "#impl/cluster/snapshot/pod-status.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isOver, isReady } from "#model/objects/pod/phase.ts"

@@ -1,6 +1,6 @@
 /**
  * A proxy between kube-apiserver and etcd on loopback, which prints each new form of request.
- * Usage: node record-store-requests.ts PORT ETCD_PORT. store/api-server-usage.test.ts says how its output is used.
+ * Usage: node record-requests.ts PORT ETCD_PORT. store/api-server-usage.test.ts says how its output is used.
  */
 import { connect, createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2"
 import { formOf } from "#properties/testing/small-store/request-forms.ts"

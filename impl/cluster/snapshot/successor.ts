@@ -1,5 +1,5 @@
 /** The Node that replaces one of a snapshot: it is like the old one, with another name and empty disks. */
-import { replacesKey } from "#impl/snapshot/assumed-owners.ts"
+import { replacesKey } from "#impl/cluster/snapshot/assumed-owners.ts"
 import type { GivenObjects } from "#model/kinds.ts"
 import type { Node } from "#model/objects/node.ts"
 

@@ -2,15 +2,15 @@
  * Stands in for the owners that a snapshot lacks, or whose controllers are not simulated. Each replaces a pod with an
  * equal one. A static pod or the pod of a DaemonSet returns to its node, and appears on that node's successor.
  */
-import { Effect } from "effect"
+import { Effect, Struct } from "effect"
 import * as client from "#impl/client.ts"
 import { untilAnswered } from "#impl/client/until-answered.ts"
 import { controllerOf } from "#impl/controller/references.ts"
 import * as informer from "#impl/informer.ts"
 import { Process } from "#impl/ports.ts"
 import type { Program } from "#impl/sim/world.ts"
-import type { Evidence } from "#impl/snapshot/evidence.ts"
-import { ownLabelsOf } from "#impl/snapshot/injected.ts"
+import type { Evidence } from "#impl/cluster/snapshot/evidence.ts"
+import { ownLabelsOf } from "#impl/cluster/snapshot/injected.ts"
 import { belongsToNode } from "#model/events/snapshot.ts"
 import type { GivenObjects } from "#model/kinds.ts"
 import type { Node } from "#model/objects/node.ts"
@@ -29,9 +29,12 @@ export const isAssumed = (pod: Pod, evidence: Evidence): boolean =>
 const generatesNames = (pod: Pod): boolean =>
   ["ReplicaSet", "ReplicationController", "Job"].includes(controllerOf(pod)?.kind ?? "")
 
+/** The owner does not give these. Admission refuses a priority that differs from today's PriorityClass. */
+const laterFields = ["ephemeralContainers", "nodeName", "preemptionPolicy", "priority", "schedulingGates"] as const
+
 const replacementOf = (pod: Pod): GivenObjects["pods"] => {
   const { annotations, generateName, name, namespace, ownerReferences } = pod.metadata
-  const { ephemeralContainers: _debugged, nodeName: _node, schedulingGates: _gates, ...spec } = pod.spec
+  const spec = Struct.omit(pod.spec, laterFields)
   const naming = generatesNames(pod) ? { generateName: generateName ?? `${controllerOf(pod)!.name}-` } : { name }
   const labels = ownLabelsOf(pod)
   return {
