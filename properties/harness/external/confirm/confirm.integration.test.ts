@@ -11,6 +11,7 @@ import { judging } from "#properties/harness/engine/mode/checks.ts"
 import { buildKubernetes } from "#properties/harness/external/confirm/build.ts"
 import { playOnKubernetes } from "#properties/harness/external/confirm/play.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
+import { compareForecast } from "#properties/testing/forecast-comparison.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
 import { encodeLine } from "#traces/format.ts"
 
@@ -93,4 +94,14 @@ it("a generated input with faults ends alike on both clusters, and repeats in an
   const again = await playOnKubernetes(kubernetes, input, options)
   const early = ({ lines }) => lines.filter(({ at_ms }) => at_ms < options.limit_ms).map(encodeLine)
   expect(nondeterminism(early(real), early(again))).toBeUndefined()
+})
+
+const firstSeed = Number(process.env["PLIMSOLL_SEED"] ?? 203)
+const seeds = Array.from({ length: Number(process.env["PLIMSOLL_CASES"] ?? 1) }, (_, index) => firstSeed + index)
+
+it.each(seeds)("the forecast of a node upgrade agrees with Kubernetes: cluster %i", { timeout }, async (seed) => {
+  const kubernetes = await Effect.runPromise(buildKubernetes(() => {}))
+  const options = { checks: { properties: [] }, signal: new AbortController().signal }
+  const record = async (input) => (await playOnKubernetes(kubernetes, input, options)).input
+  expect(await compareForecast(seed, record)).toMatchObject({ missed: [], invented: [], undecided: [] })
 })
