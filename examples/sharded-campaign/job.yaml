@@ -1,6 +1,6 @@
-# Runs a campaign on any Kubernetes cluster as an Indexed Job, one shard per index. Each pod logs its messages, then
-# its results with the prefix "result ", so no shared volume is needed. A shard that finds a violation fails only its
-# own index. collect.sh waits for the Job and merges the results into one verdict.
+# Runs a campaign on any Kubernetes cluster as an Indexed Job, one shard per index. A pod becomes ready when its shard
+# has ended, and waits until collect.sh has copied its results. So no shared volume is needed, and the results can have
+# any size. A pod that is lost or killed is retried. The verdict is that of collect.sh, not the Job's status.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -9,13 +9,18 @@ spec:
   completionMode: Indexed
   completions: 8
   parallelism: 8
-  backoffLimitPerIndex: 0
+  backoffLimitPerIndex: 2
+  podFailurePolicy:
+    rules:
+      # An eviction or a lost node uses up no retry.
+      - action: Ignore
+        onPodConditions: [{ type: DisruptionTarget }]
   template:
     spec:
       restartPolicy: Never
       containers:
         - name: check
-          image: plimsoll
+          image: registry.example.com/plimsoll # The image that you have pushed: see Containerfile.
           env:
             - { name: SHARDS, value: "8" } # Must equal completions.
             - { name: SEED, value: "1" } # Change it for each campaign.
@@ -25,10 +30,14 @@ spec:
           args:
             - |
               plimsoll check --seed "$SEED" $LENGTH --jobs 1 \
-                --shard "$((JOB_COMPLETION_INDEX + 1))/$SHARDS" --shrink-seconds 0 --out "$RESULTS" 2>&1
+                --shard "$((JOB_COMPLETION_INDEX + 1))/$SHARDS" --shrink-seconds 0 --out "$RESULTS"
               code=$?
-              sed 's/^/result /' "$RESULTS"/results-*.ndjson
-              exit $code
+              # A higher exit code is no verdict.
+              [ "$code" -le 5 ] || exit "$code"
+              touch "$RESULTS/ended"
+              until [ -e "$RESULTS/collected" ]; do sleep 1; done
+          readinessProbe:
+            exec: { command: [test, -e, /results/ended] }
           resources:
             requests: { cpu: "1", memory: 1Gi }
             limits: { memory: 5Gi }

@@ -250,7 +250,6 @@ describe("a campaign in shares", () => {
     expect(JSON.parse((await merge(shares[0]!, two, "--json")).stdout)).toMatchObject({ verdict: "held", runs: 4 })
   })
   it("rejects results of different campaigns", async () => {
-    expect((await merge(shares[0]!, shares[0]!)).stderr).toContain("that shard is given twice")
     const other = mkdtempSync(join(tmpdir(), "plimsoll-other-"))
     const [name] = results(shares[1]!)
     writeFileSync(join(other, name!), readFileSync(join(shares[1]!, name!), "utf8").replace("\"seed\":3", "\"seed\":4"))

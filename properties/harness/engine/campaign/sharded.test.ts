@@ -1,11 +1,13 @@
-/** Runs the scripts of examples/sharded-campaign/, with a stand-in for kubectl that serves the pods' logs. */
-import { spawnSync } from "node:child_process"
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+/** Runs the scripts of examples/sharded-campaign/, with a stand-in for kubectl whose pods are directories. */
+import { spawn, spawnSync } from "node:child_process"
+import { once } from "node:events"
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { afterAll, beforeAll, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest"
 import { parse } from "yaml"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { inProcess } from "#properties/testing/cli.ts"
 
 const example = (file: string) => packageFile(`examples/sharded-campaign/${file}`)
 const job = parse(readFileSync(example("job.yaml"), "utf8"))
@@ -17,43 +19,66 @@ describe("the Indexed Job", () => {
   const command = (name: string, script: string) =>
     writeFileSync(join(directory, "bin", name), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
 
-  /** The Job is still running at the first poll, and has the given conditions at the second. */
-  const collect = (conditions: string, pods: ReadonlyArray<string>) => {
+  const pods = new Map()
+
+  /** The pods are not ready at the first poll. The Job has the given conditions at the second. */
+  const collect = (conditions: string, names: ReadonlyArray<string>) => {
     rmSync(join(directory, "polled"), { force: true })
     command("kubectl", `case "$1 $2" in
       "get job") if [ -e polled ]; then echo "${conditions}"; else touch polled; fi ;;
-      "get pods") printf 'pod/%s\\n' ${pods.join(" ")} ;;
-      logs*) cat "\${2##*/}.log" ;;
+      "get pods") if [ -e polled ]; then ready=true; else ready=false; fi; printf "%s $ready\\n" ${names.join(" ")} ;;
+      logs*) echo "the log of $2" ;;
+      exec*) export RESULTS="$2"; shift 3; exec "$@" ;;
     esac`)
-    const out = `results-of-${pods.join("-")}`
+    const out = `results-of-${names.join("-")}`
     const result = spawnSync(example("collect.sh"), [out, "--json"], { cwd: directory, env, encoding: "utf8" })
     return { ...result, out: join(directory, out) }
   }
 
-  beforeAll(() => {
+  beforeAll(async () => {
     mkdirSync(join(directory, "bin"))
     command("plimsoll", `exec "${process.execPath}" "${packageFile("properties/plimsoll.js")}" "$@"`)
     command("npx", "shift; exec \"$@\"")
     for (const index of ["0", "1"]) {
-      const { status, stdout } = spawnSync("sh", ["-c", container.args[0]], { cwd: directory, encoding: "utf8",
+      const RESULTS = join(directory, `shard${index}`)
+      const pod = spawn("sh", ["-c", container.args[0]], { cwd: directory, stdio: "ignore",
         env: { ...env, SEED: "3", SHARDS: "2", LENGTH: "--runs 2 --no-examples", JOB_COMPLETION_INDEX: index,
-          RESULTS: join(directory, `volume-${index}`) } })
-      expect(status, stdout).toBe(0)
-      writeFileSync(join(directory, `shard${index}.log`), stdout)
+          RESULTS } })
+      pods.set(pod, once(pod, "exit"))
+      await vi.waitUntil(() => pod.exitCode !== null || existsSync(join(RESULTS, "ended")), { timeout: 120_000 })
     }
-    writeFileSync(join(directory, "killed.log"), "Killed\n")
   })
-  afterAll(() => rmSync(directory, { recursive: true }))
+  afterAll(() => {
+    for (const pod of pods.keys()) pod.kill()
+    rmSync(directory, { recursive: true })
+  })
 
-  it("gives each index its shard, keeps the pods' messages, and merges their results", () => {
+  it("gives each index its shard, and its pods end only when their results are copied", async () => {
+    expect([...pods.keys()].map(({ exitCode }) => exitCode)).toEqual([null, null])
     const { out, status, stdout } = collect("SuccessCriteriaMet Complete", ["shard0", "shard1"])
     expect([status, JSON.parse(stdout)]).toMatchObject([0, { runs: 2, seed: 3, verdict: "held" }])
-    expect(readFileSync(join(out, "shard0.log"), "utf8")).toMatch(/^held/m)
+    expect(readFileSync(join(out, "shard0.log"), "utf8")).toBe("the log of shard0\n")
+    expect(await Promise.all(pods.values())).toEqual([[0, null], [0, null]])
   })
   it("stops waiting when the Job fails, and reports a shard without results as missing", () => {
-    const { status, stderr, stdout } = collect("FailureTarget Failed", ["shard0", "killed"])
+    const { status, stderr, stdout } = collect("FailureTarget Failed", ["shard0", "lost"])
     expect([status, JSON.parse(stdout)]).toMatchObject([5, { runs: 1, verdict: "unknown" }])
-    expect(stderr).toContain("killed has no results")
+    expect(stderr).toContain("cannot copy the results of lost")
+  })
+  it.each([
+    ["completes although a node is lost", {}, 0],
+    ["would fail without its retries", { backoffLimitPerIndex: 0, podFailurePolicy: undefined }, 1]
+  ])("%s", async (_, spec, status) => {
+    const file = join(directory, "lost-node.json")
+    writeFileSync(file, JSON.stringify({
+      manifests: { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "unused" } },
+      cluster: { programs: [{ image: container.image, "run-time": "3m" }] },
+      steps: [{ apply: { manifests: { ...job, spec: { ...job.spec, ...spec } } } },
+        { advance: "1m" }, { loseNode: "node-a1" }, { delete: "node/node-a1" },
+        { wait: { target: "job/plimsoll", for: "condition=Complete", timeout: "15m" } }]
+    }))
+    const result = await inProcess("run", file, "--out", join(directory, "out"))
+    expect(result.status, result.stdout + result.stderr).toBe(status)
   })
   it("has as many shards as completions", () => {
     const shards = Number(container.env.find(({ name }) => name === "SHARDS").value)

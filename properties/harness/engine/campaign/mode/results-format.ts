@@ -9,7 +9,7 @@ import { storedId } from "#properties/harness/engine/check/stored-id.ts"
 import type { Ran } from "#properties/harness/engine/campaign/tally.ts"
 import type { CaseCounts } from "#properties/harness/engine/check/cases.ts"
 
-export const resultsFormat = 6
+export const resultsFormat = 7
 
 const Strings = Schema.Array(Schema.String)
 const Counts = Schema.Record(Schema.String, Schema.Number)
@@ -17,7 +17,7 @@ const atLeast = (minimum: number) => Schema.Int.check(Schema.isGreaterThanOrEqua
 
 const Header = Schema.Struct({
   plimsoll: Schema.Literal("results"),
-  format: Schema.Literals([2, 3, 4, 5, resultsFormat]),
+  format: Schema.Literals([2, 3, 4, 5, 6, resultsFormat]),
   version: Schema.String,
   /** Absent in format 2. */
   simulator: Schema.optionalKey(Schema.Number),
@@ -29,6 +29,9 @@ const Header = Schema.Struct({
   isGiven: Schema.Boolean,
   /** The value of --about. Since format 5. */
   about: Schema.optionalKey(Schema.String),
+  /** The value of --runs, and false for --no-examples. Since format 7. */
+  runs: Schema.optionalKey(Schema.Number),
+  examples: Schema.optionalKey(Schema.Boolean),
   /** The planted bug that the campaign searched for. */
   bug: Schema.optionalKey(Schema.String),
   /** The values of --properties, --only and --skip, if any was given. Since format 4. */

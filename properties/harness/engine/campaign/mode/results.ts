@@ -19,6 +19,7 @@ import { Tally, type Ran, type Summary } from "#properties/harness/engine/campai
 import {
   decodeResults, type Header, type ResultLine, type Results, resultsFormat
 } from "#properties/harness/engine/campaign/mode/results-format.ts"
+import { oneCopyOfEach } from "#properties/harness/engine/campaign/mode/shard-copies.ts"
 import { type CaseCounts, Cases } from "#properties/harness/engine/check/cases.ts"
 
 const totalsInterval_ms = 10_000 // ASSUMED: a kilobyte for each chart.
@@ -127,30 +128,48 @@ export interface Campaign {
   readonly hasWorkerFailed?: boolean
 }
 
-const identityOf = ({ bug, seed, selected, shards, simulator, version: of }: Header): string =>
-  `version ${of}, ${simulator === undefined ? "" : `simulator ${simulator}, `}seed ${seed}, ${shards} shards` +
-    (bug === undefined ? "" : `, bug ${bug}`) + (selected === undefined ? "" : `, ${JSON.stringify(selected)}`)
+const identityOf = ({ about, bug, examples, runs, seed, selected, shards, simulator, version: of }: Header): string => [
+  `version ${of}`, simulator !== undefined && `simulator ${simulator}`, `seed ${seed}`, `${shards} shards`,
+  about !== undefined && `--about ${about}`, runs !== undefined && `--runs ${runs}`,
+  examples === false && "--no-examples", bug !== undefined && `bug ${bug}`,
+  selected !== undefined && JSON.stringify(selected)
+].filter((part) => part !== false).join(", ")
 
-/** All shards of one campaign. A missing shard makes it inconclusive; a file of another campaign is an error. */
+const resultsOrProblem = (file: string): Results | BadInput => {
+  try {
+    return readResults(file)
+  } catch (error) {
+    if (error instanceof BadInput) return error
+    throw error
+  }
+}
+
+/**
+ * All shards of one campaign. A missing shard makes it inconclusive, and a damaged file counts as missing. A file of
+ * another campaign is an error.
+ */
 export const read = (paths: ReadonlyArray<string>): Campaign => {
-  const all = paths.flatMap((path) => findFiles([path], "**/results*.ndjson{,.gz}"))
-    .map(({ path }) => readResults(path)).sort((a, b) => a.header.first - b.header.first)
-  const [one] = all
-  if (one === undefined) throw new BadInput({ message: `there are no results*.ndjson under ${paths.join(", ")}` })
-  const other = all.find(({ header }) => identityOf(header) !== identityOf(one.header))
+  const files = paths.flatMap((path) => findFiles([path], "**/results*.ndjson{,.gz}"))
+    .map(({ path }) => resultsOrProblem(path))
+  const damaged = files.filter((file) => file instanceof BadInput)
+  const copies = files.filter((file): file is Results => !(file instanceof BadInput))
+  const [one] = copies
+  if (one === undefined) {
+    throw damaged[0] ?? new BadInput({ message: `there are no results*.ndjson under ${paths.join(", ")}` })
+  }
+  const other = copies.find(({ header }) => identityOf(header) !== identityOf(one.header))
   if (other !== undefined) {
     throw new BadInput({ message: `${other.file} (${identityOf(other.header)}) is of another campaign than ${
       one.file} (${identityOf(one.header)})` })
   }
-  const duplicate = all.find(({ header }, i) => header.first === all[i - 1]?.header.first)
-  if (duplicate !== undefined) throw new BadInput({ message: `${duplicate.file}: that shard is given twice` })
+  const all = oneCopyOfEach(copies)
   const { shards } = one.header
   const workersPerShard = new Map(all.map(({ header }) => [header.first % shards, header.every]))
   const workers = Array.from({ length: shards }, (_, shard) => {
     const every = workersPerShard.get(shard) ?? shards
     return Array.from({ length: every / shards }, (_, i) => ({ first: shard + shards * i, every, shards }))
   })
-  return joinResults(one.header, all, workers.flat())
+  return joinResults({ ...one.header, damaged: damaged.map(({ message }) => message) }, all, workers.flat())
 }
 
 interface Ended {
@@ -177,8 +196,13 @@ const workerName = ({ every, first, shards }: Worker): string => [
   ...shards === 1 ? [] : [`shard ${first % shards + 1}/${shards}`]
 ].join(" of ")
 
+interface Joined extends Pick<Header, "isGiven" | "seed" | "simulator">, Pick<Campaign, "bug"> {
+  /** What is wrong with each file that could not be read. */
+  readonly damaged?: ReadonlyArray<string>
+}
+
 const joinResults = (
-  { bug, isGiven, seed, simulator }: Pick<Header, "isGiven" | "seed" | "simulator"> & Pick<Campaign, "bug">,
+  { bug, damaged = [], isGiven, seed, simulator }: Joined,
   all: ReadonlyArray<Results>, workers: ReadonlyArray<Worker>, ended?: Ended
 ): Campaign => {
   const sometimes = [...new Set(all.flatMap(({ header }) => header.sometimes))]
@@ -187,7 +211,8 @@ const joinResults = (
   if (ended?.isStopped === true) tally.aborted()
   if (ended !== undefined && ended.failedWorkers > 0) tally.unfinished("a worker process failed")
   const present = new Set(all.map(({ header }) => header.first))
-  for (const worker of workers) if (!present.has(worker.first)) tally.unfinished(`${workerName(worker)} is missing`)
+  const missing = workers.filter(({ first }) => !present.has(first)).map((one) => `${workerName(one)} is missing`)
+  for (const what of missing.length === 0 ? [] : [...missing, ...damaged]) tally.unfinished(what)
   // A search for a planted bug ends at its first violation. How far other workers got by then is a matter of timing.
   const lastRun = bug === undefined ? Infinity : Math.min(...all.flatMap(({ lines }) =>
     lines.flatMap((line) => "ran" in line && line.ran.broken !== undefined ? [line.ran.run] : [])))

@@ -38,6 +38,7 @@ export const work = async (
   const writer = new Writer(plan.out, {
     seed, ...worker, isGiven: inputs !== undefined, features: [...features.keys()],
     ...(about === undefined ? {} : { about }),
+    ...(plan.runs === undefined ? {} : { runs: plan.runs }), examples: plan.examples,
     ...(bug === undefined ? {} : { bug }), ...(selected === undefined ? {} : { selected }),
     sometimes: generated.options.properties.filter(({ kind }) => kind === "sometimes").map(({ id }) => id)
   }, coverageOfBoth, (line, problem) => report({ type: "unwritten", line, problem }))
