@@ -89,10 +89,23 @@ runs:
           read -r target merged <<<"$(git cat-file commit HEAD | sed -n '1,/^$/s/^parent //p' | xargs)"
           if [ "$merged" = "$HEAD_SHA" ]; then FROM="$target"; fi
         fi
-        if [ -n "$FROM" ] && ! git rev-parse --verify --quiet --end-of-options "$FROM^{tree}" >/dev/null; then
-          git fetch --quiet --no-tags --depth=1 --end-of-options origin "$FROM"
+        resolve() { git rev-parse --verify --quiet --end-of-options "$1^{object}"; }
+        fetch() { git fetch --quiet --no-tags "--depth=$1" --end-of-options origin "${@:2}"; }
+        # The checkout has one commit. A branch, a tag or a full hash needs one more, and any other revision the history.
+        if [ -z "$FROM" ]; then
+          revision=
+        elif revision="$(resolve "$FROM")"; then
+          :
+        elif [[ "$FROM" != *[:~^*]* && "$FROM" != +* ]] && fetch 1 "${FROM#origin/}" 2>/dev/null; then
+          revision="$(resolve FETCH_HEAD)"
+        else
+          fetch 2147483647 '+refs/heads/*:refs/remotes/origin/*' '+refs/tags/*:refs/tags/*' "$(resolve HEAD)"
+          if ! revision="$(resolve "$FROM" || resolve "origin/$FROM")"; then
+            echo "::error::The input from is $FROM, and the repository has no such revision."
+            exit 64
+          fi
         fi
-        echo "revision=$FROM" >>"$GITHUB_OUTPUT"
+        echo "revision=$revision" >>"$GITHUB_OUTPUT"
 
     - name: Check
       id: check

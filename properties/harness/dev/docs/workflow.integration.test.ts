@@ -83,6 +83,33 @@ it("the action compares a merge commit with its first parent, unless the user na
   ])
 })
 
+it("the action finds any revision from a shallow checkout", () => {
+  enterFileTree({ "origin/README.md": "A shop" })
+  const commitWith = (script) => shell(`cd origin && ${script} >/dev/null && ${commit} && git rev-parse HEAD`)
+  const first = commitWith("git init -qb main && git config uploadpack.allowAnySHA1InWant true")
+  const main = commitWith("git tag v1 && touch second")
+  const parent = commitWith("git switch -qc topic && touch third")
+  commitWith("touch fourth")
+  const steps = action.runs.steps.filter(({ id }) => id === "old")
+  const expected = { main, "origin/main": main, v1: first, "HEAD^": parent, "main~1": first, [main.slice(0, 10)]: main }
+  const found = Object.keys(expected).map((from, index) => [
+    from,
+    runSteps(`clone-${index}`, steps, { "inputs.from": from }).values["steps.old.outputs.revision"]
+  ])
+  expect(Object.fromEntries(found)).toEqual(expected)
+  expect(runSteps("absent", steps, { "inputs.from": "nowhere" }).last).toMatchObject({
+    status: 64,
+    stdout: expect.stringContaining("no such revision")
+  })
+})
+
+it("the workflow of a sharded campaign passes actionlint", () => {
+  const text = readFileSync(packageFile("examples/sharded-campaign/workflow.yml"), "utf8")
+  enterFileTree({ ".github/workflows/campaign.yml": text })
+  shell("git init -q")
+  expect(spawnSync("actionlint", { encoding: "utf8" })).toMatchObject({ status: 0, stdout: "" })
+})
+
 /** Checks the last commit of origin/, as a pull request against the commit before. */
 const pullRequest = (name) => {
   const defaults = Object.entries(action.inputs).map(([key, input]) => [`inputs.${key}`, input.default])
