@@ -1,5 +1,7 @@
 import { posix } from "node:path"
+import { globSync } from "tinyglobby"
 import { describe, expect, it } from "vitest"
+import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { indexPath } from "#properties/harness/spec/spec.ts"
 import { chartVectors } from "#properties/harness/spec/chart-vectors.ts"
 import { dataFiles } from "#properties/harness/spec/data-files.ts"
@@ -29,13 +31,22 @@ const lettersOf = (markup = "") => letters(markup.replace(/<[^>]*>|&#\d+;/g, "")
 
 describe("the site", () => {
   it("has no broken link, and no anchor twice", () => {
-    expect(pages).toHaveLength(spec.components.length + 3 + kubeletTopics.length)
-    expect(pages.flatMap(([path, text]) => [...new Set(all(text, / (?:href|src)="(?!data:)([^"]*)"/g))]
+    const manual = globSync(["docs/*.md", "README.md", "CHANGELOG.md"], { cwd: packageFile(".") })
+    expect(pages).toHaveLength(spec.components.length + 3 + kubeletTopics.length + manual.length)
+    expect(pages.flatMap(([path, text]) => [...new Set(all(text, / (?:href|src)="(?!data:|https?:)([^"]*)"/g))]
       .filter((url) => !resolves(path, url)).map((url) => `${path}: ${url}`))).toEqual([])
     const index = JSON.parse(files.get("assets/search-index.js").replace(/^.*? = /, ""))
     expect(index.length).toBeGreaterThan(spec.properties.length)
     expect(index.filter(({ url }) => !resolves("index.html", url))).toEqual([])
     expect([...ids].filter(([, list]) => new Set(list).size < list.length).map(([path]) => path)).toEqual([])
+  })
+
+  it("has the manual, whose sections the search finds", () => {
+    const page = files.get("manual/node-upgrade.html")
+    expect(page).toContain("<h1>Will a node upgrade finish?</h1>")
+    expect(page).toContain('<a href="../manual/real-clusters.html#what-an-input-covers">cover</a>')
+    expect(JSON.parse(files.get("assets/search-index.js").replace(/^.*? = /, ""))).toContainEqual(
+      expect.objectContaining({ url: "manual/node-upgrade.html#what-is-played", text: expect.stringMatching(/surge/) }))
   })
 
   it("has the text of every guard, event, limit and property at its anchor", () => {

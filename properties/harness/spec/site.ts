@@ -1,6 +1,6 @@
 /**
- * The specification as a static site. All text is in the HTML. The scripts of assets/ add the drawings, the stepper
- * and the search; they are classic scripts and fetch nothing, so the site also works when it is opened from a file.
+ * The specification and the manual as a static site. All text is in the HTML. The scripts of assets/ add the drawings,
+ * the stepper and the search. They are classic scripts and fetch nothing, so the site also works from a file.
  */
 import { gunzipSync } from "node:zlib"
 import { viewerFile } from "#properties/harness/engine/pages/html.ts"
@@ -9,6 +9,7 @@ import type { Specification } from "#properties/harness/spec/shape.ts"
 import { componentPage, topicPage } from "#properties/harness/spec/site/component-page.ts"
 import { invariantsPageHtml } from "#properties/harness/spec/site/invariants-page.ts"
 import { Catalogue, fieldsPage, invariantsPage, Links, pageOf } from "#properties/harness/spec/site/links.ts"
+import { Manual } from "#properties/harness/spec/site/manual.ts"
 import { searchIndex } from "#properties/harness/spec/site/search-index.ts"
 import { startPage } from "#properties/harness/spec/site/start-page.ts"
 import { fieldsPageHtml } from "#properties/harness/spec/site/fields-page.ts"
@@ -17,6 +18,8 @@ import { topicsOf } from "#properties/harness/spec/site/frame.ts"
 /** The content of each file, by its path from the root of the site. The pages also link the files of data/. */
 export const siteFiles = (specification: Specification): Map<string, string> => {
   const catalogue = new Catalogue(specification)
+  const manual = new Manual()
+  const entries = [...searchIndex(catalogue), ...manual.searchEntries()]
   const page = (path: string, render: (links: Links) => string): [string, string] =>
     [path, render(new Links(catalogue, path))]
   return new Map([
@@ -27,10 +30,11 @@ export const siteFiles = (specification: Specification): Map<string, string> => 
       page(pageOf(component.name), (links) => componentPage(links, component))),
     ...specification.components.flatMap((component) =>
       topicsOf(component).map((topic) => page(topic.page, (links) => topicPage(links, component, topic)))),
+    ...manual.files(catalogue),
     ...["site.js", "site.css", "engine.js", "THIRD-PARTY-LICENSES.txt"].map((name): [string, string] =>
       [`assets/${name}`, viewerFile(name).toString()]),
     ["assets/elk.js", gunzipSync(viewerFile("elk.js.gz")).toString()],
-    ["assets/search-index.js", `globalThis.plimsollSearchIndex = ${JSON.stringify(searchIndex(catalogue))}\n`],
+    ["assets/search-index.js", `globalThis.plimsollSearchIndex = ${JSON.stringify(entries)}\n`],
     ...[...storedVectors()].map(([chart, json]): [string, string] =>
       [`assets/vectors/${chart}.js`, `(globalThis.plimsollVectors ??= {})[${JSON.stringify(chart)}] = ${json}\n`])
   ])

@@ -61,15 +61,15 @@ export const Search = (): JSX.Element => {
     : `${all.length || "No"} ${all.length === 1 ? "result" : "results"}`
   return (
     <div class="search" role="search">
-      <input ref={input} type="text" role="combobox" aria-label="Search the specification" value={query}
-        placeholder="Search events, guards, limits, properties…  ( / )" autocomplete="off" spellcheck={false}
-        aria-controls="results" aria-expanded={results.length > 0} aria-autocomplete="list"
+      <input ref={input} type="text" role="combobox" aria-label="Search the site" value={query}
+        placeholder="Search the manual, events, rules, properties…  ( / )" autocomplete="off" spellcheck={false}
+        aria-controls="search-results" aria-expanded={results.length > 0} aria-autocomplete="list"
         aria-activedescendant={results.length > 0 ? `result-${selected}` : undefined}
         onFocus={() => setFocus(true)} onBlur={() => setFocus(false)} onKeyDown={onKeyDown}
         onInput={({ currentTarget }) => { setQuery(currentTarget.value); setSelected(0) }} />
       <div class="results" hidden={!hasFocus || query.trim() === ""} onMouseDown={(event) => event.preventDefault()}>
         <p class="muted" role="status">{summary}</p>
-        <ul id="results" role="listbox" aria-label="Results" tabIndex={-1} hidden={results.length === 0}>
+        <ul id="search-results" role="listbox" aria-label="Results" tabIndex={-1} hidden={results.length === 0}>
           {results.map((entry, i) =>
             <li id={`result-${i}`} role="option" aria-selected={i === selected} onClick={() => open(entry)}>
               <span class="badge">{entry.kind}</span> <b>{entry.name}</b> <span class="muted">{entry.owner}</span>

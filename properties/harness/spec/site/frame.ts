@@ -1,7 +1,7 @@
 /** What every page of the site has: the head, the top bar and the navigation. */
 import type { ComponentSpec, Specification } from "#properties/harness/spec/shape.ts"
 import {
-  chartsPageOf, decisionsPageOf, fieldsPage, hasTopicPages, invariantsPage, type Links, pageOf
+  chartsPageOf, decisionsPageOf, fieldsPage, hasTopicPages, invariantsPage, type Links, manualPage, pageOf
 } from "#properties/harness/spec/site/links.ts"
 import { bullets, type Content, html, type Markup } from "#properties/harness/spec/site/markup.ts"
 
@@ -39,24 +39,40 @@ const sectionHtml = ({ body, id, isFolded, title }: Section): Markup => isFolded
   ? html`<section><details class="folded"><summary><h2 id="${id}">${title}</h2></summary>${body}</details></section>\n`
   : html`<section><h2 id="${id}">${permalink(id, title)}</h2>${body}</section>\n`
 
-const navigation = (links: Links, sections: ReadonlyArray<Section>): Markup => {
+export interface PageGroup {
+  readonly title: string
+  readonly pages: ReadonlyArray<{ readonly page: string; readonly title: string }>
+}
+
+const navigation = (links: Links, sections: ReadonlyArray<Section>, groups?: ReadonlyArray<PageGroup>): Markup => {
   const contents = bullets(sections.map(({ id, parts = [], title }) =>
     [links.to(links.page, id, title), bullets(parts.map((part) => links.to(links.page, part.id, part.title)))]))
   const entry = (page: string, title: string): Content => page === links.page
     ? html`<a href="#" aria-current="page">${title}</a>${contents}` : links.file(page, title)
+  if (groups !== undefined) {
+    return html`<nav aria-label="Pages">${bullets([entry("index.html", "Specification")])}
+      ${groups.map(({ pages, title }) =>
+        html`<p>${title}</p>${bullets(pages.map((one) => entry(one.page, one.title)))}`)}</nav>`
+  }
   const componentEntry = (component: ComponentSpec): Content => {
     const topics = topicsOf(component)
     const isOpen = topics.some(({ page }) => page === links.page)
     const topicEntries = isOpen && bullets(topics.map(({ page, title }) => entry(page, title)))
     return [entry(pageOf(component.name), component.name), topicEntries]
   }
-  const general = [entry("index.html", "Start"), entry(invariantsPage, "Invariants"), entry(fieldsPage, "Fields")]
+  const general = [
+    entry("index.html", "Start"), entry(manualPage, "Manual"), entry(invariantsPage, "Invariants"),
+    entry(fieldsPage, "Fields")
+  ]
   return html`<nav aria-label="Pages">${bullets(general)}
     ${groupsOf(links.catalogue.specification).map(([group, components]) =>
       html`<p>${group}</p>${bullets(components.map(componentEntry))}`)}</nav>`
 }
 
-export const framed = (links: Links, title: string, opening: Content, sections: ReadonlyArray<Section>): string =>
+/** With `groups`, the navigation lists those pages instead of the components. */
+export const framed = (
+  links: Links, title: string, opening: Content, sections: ReadonlyArray<Section>, groups?: ReadonlyArray<PageGroup>
+): string =>
   html`<!doctype html>
     <html lang="en" data-root="${links.root}">
     <meta charset="utf-8">
@@ -69,7 +85,7 @@ export const framed = (links: Links, title: string, opening: Content, sections: 
     <header><a class="skip" href="#content">Skip to the content</a>
     ${links.file("index.html", "Plimsoll specification")}
     <span class="muted">${links.catalogue.specification.version}</span><div id="tools"></div></header>
-    ${navigation(links, sections)}
+    ${navigation(links, sections, groups)}
     <main id="content"><h1>${title}</h1>
     ${opening}
     ${sections.map(sectionHtml)}</main>

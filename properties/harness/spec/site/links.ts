@@ -14,6 +14,7 @@ export const chartsPageOf = (component: ComponentSpec): string =>
 export const decisionsPageOf = (component: ComponentSpec, decisions: string): string =>
   pageOf(hasTopicPages(component) ? decisions : component.name)
 
+export const manualPage = "manual/index.html"
 export const fieldsPage = "fields.html"
 export const invariantsPage = "invariants.html"
 
