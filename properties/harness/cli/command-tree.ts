@@ -26,6 +26,7 @@ export const plimsoll = Command.make("plimsoll").pipe(
     { group: contributorsGroup, commands: [bugs, convertToTriggers, mutateTraces, draw, rates] }
   ]),
   Command.withExamples([
+    { command: "plimsoll check -f app.yaml", description: "Check manifests, a chart, or a snapshot of a cluster" },
     { command: "plimsoll check --bug API-01", description: "Plant a real Kubernetes bug, find it, and shrink it" },
     { command: "plimsoll check --minutes 10", description: "Search for violations under a new seed" }
   ])
