@@ -53,8 +53,8 @@ const everyStep = `steps:
 
 it("reads every kind of step, and writes it so that it is read back the same", () => {
   const { application, steps } = read(everyStep)
-  // Only plimsoll/effect has the step `request`.
-  expect(new Set([...steps.map(({ type }) => type), "request"]).size).toBe(Step.members.length)
+  // Only plimsoll/effect has the step `request`, and only a snapshot has `replaceNodes`.
+  expect(new Set([...steps.map(({ type }) => type), "request", "replaceNodes"]).size).toBe(Step.members.length)
   expect(steps.slice(6, 12)).toMatchObject([{ container: "web", for_ms: 90_000 }, { for_ms: 1_500 },
     { cpu_m: 1_500, memory_mib: 1_024 }, { target: { resource: "cronjobs", namespace: "default" } }, { blocks: true },
     expect.not.objectContaining({ blocks: true })])

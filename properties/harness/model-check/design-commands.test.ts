@@ -42,7 +42,7 @@ it.each([
   ],
   ['properties: [{ id: "p", kind: "eventually", problem: () => false }]', 64, "problem of p returned false"]
 ])("a scope with %s", async (fields, status, text) => {
-  for (const [command, ...flags] of [["model-check"], ["check", "--runs", "1"]]) {
+  for (const [command, ...flags] of [["model-check"], ["check", "--runs", "3", "--seed", "1"]]) {
     const ended = await run(command, fileWith(fields), ...flags)
     expect(ended.stdout + ended.stderr).toContain(text)
     expect(ended.status).toBe(status)
