@@ -221,6 +221,14 @@ describe("what the snapshot shows to be gone", () => {
   })
 })
 
+it.each([
+  ["Unknown", 5, ["no node was drained, so no upgrade was played"]],
+  ["True", 0, []]
+])("holds only if a node was upgraded: Ready is %s", async (ready, status, undecided) => {
+  const items = [node("n1", "a", "4", ready), ...deployment("api", ["n1"])]
+  expect(await forecast(items, ...whole)).toMatchObject({ status, undecided })
+})
+
 it("loses each zone", async () => {
   const zonal = [
     node("n1", "a"),

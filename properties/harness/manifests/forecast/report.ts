@@ -144,7 +144,8 @@ const claimsIn = ({
     const runs = ran.filter(({ disruption }) => claimsUnder(disruption, requirements).includes(claim))
     const premises = sumOf(runs, ({ played }) => (id === "app.drain-finishes" ? played.drains.length : played.measured))
     const undecided = loaded.gaps.find(({ about }) => decidedBy[about].includes(id))?.message
-    const reason = runs.length === 0 ? "no run had a disruption that it applies to" : "no workload has a ready replica"
+    const lack = id === "app.drain-finishes" ? "no node was drained" : "no workload has a ready replica"
+    const reason = runs.length === 0 ? "no run had a disruption that it applies to" : lack
     return { id, says, kind, isRequested: isRequired(claim), premises, exempted: {}, undecided, reason }
   })
   const requested = new Set(ownProperties.map(({ id }) => id))
@@ -163,6 +164,7 @@ const undecidedIn = (forecast: Forecast, claims: ReadonlyArray<Claim>): Readonly
     ...gaps.map(({ message }) => message),
     ...[...undecidedSubjects(loaded, ran)].flatMap(([subject, why]) => (isWaived(subject) ? [] : `${subject}: ${why}`)),
     ...ran.flatMap(({ played }) => played.undecided),
+    ...(ran.some(({ played }) => played.drains.length > 0) ? [] : ["no node was drained, so no upgrade was played"]),
     ...(skipped > 0 ? [`${plural(skipped, "run")} did not take place`] : []),
     ...unplayed.map(({ name, under }) => `--expect ${name}:${under}: no run had this disruption`)
   ]
