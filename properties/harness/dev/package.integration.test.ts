@@ -19,8 +19,8 @@ const environmentOf = (name) => {
   symlinkSync(found.stdout.trim(), join(bin, "node"))
   const path = process.env.PATH.split(delimiter).filter((entry) => !entry.startsWith(packageFile(".")))
   const inherited = Object.entries(process.env)
-    .filter(([key]) => !/^(VITEST|NODE_OPTIONS|npm_(package|lifecycle|config_local_prefix|node))/.test(key))
-  return { ...Object.fromEntries(inherited), FORCE_COLOR: "0", PATH: [bin, ...path].join(delimiter) }
+    .filter(([key]) => !/^(VITEST|NODE_OPTIONS|FORCE_COLOR|npm_(package|lifecycle|config_local_prefix|node))/.test(key))
+  return { ...Object.fromEntries(inherited), NO_COLOR: "1", PATH: [bin, ...path].join(delimiter) }
 }
 const nodes = { 20: environmentOf("node20"), 22: environmentOf("node22"), 24: environmentOf("node24"),
   26: environmentOf(process.execPath) }
