@@ -5,11 +5,12 @@ import type { Awaited, Parts } from "#impl/kubelet/parts.ts"
 import { judging } from "#properties/harness/engine/mode/checks.ts"
 import { run } from "#properties/harness/engine/run.ts"
 import { cells, inputOf, rows } from "#properties/testing/wait-matrix.ts"
+import { sampleOf } from "#properties/testing/sample.ts"
 
 const { options } = judging()
 const minute_ms = 60_000
 
-it.each(cells)("the wait $wait holds with the event $event", ({ input }) => {
+it.each(sampleOf(cells, 7))("the wait $wait holds with the event $event", ({ input }) => {
   const { broken, verdict } = run(input, options)
   expect(broken?.message).toBeUndefined()
   expect(verdict).toBe("held")

@@ -3,6 +3,7 @@ import { rmSync } from "node:fs"
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
+import { playsEverything } from "#properties/testing/sample.ts"
 
 beforeAll(() => void vi.stubEnv("GOFLAGS", GOFLAGS))
 afterAll(() => vi.unstubAllEnvs())
@@ -19,8 +20,8 @@ const check = async (component, ...words) => {
 }
 
 it.each([
-  ["scheduler", ["--shard=1/4"]],
-  ["controller-manager", ["--shard=1/30"]],
+  ["scheduler", [playsEverything ? "--shard=1/4" : "--shard=1/16"]],
+  ["controller-manager", [playsEverything ? "--shard=1/30" : "--shard=1/60"]],
   ["cloud-controller-manager", ["--case=balancers"]],
   ["kube-proxy", ["--shard=1/4"]],
   ["kubelet", ["--case=termination"]]

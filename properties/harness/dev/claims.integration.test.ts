@@ -4,10 +4,11 @@ import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
+import { sampleOf } from "#properties/testing/sample.ts"
 
 describe.each(["claims", "api", "manifests"])("%s", (folder) => {
   const fixtures = packageFile(`traces/fixtures/${folder}`)
-  const rows = readFileSync(join(fixtures, "cases.tsv"), "utf8").trim().split("\n").slice(1)
+  const rows = sampleOf(readFileSync(join(fixtures, "cases.tsv"), "utf8").trim().split("\n").slice(1), 4)
   const previous = process.cwd()
   const directory = newDirectory()
 

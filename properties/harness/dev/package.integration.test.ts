@@ -8,6 +8,7 @@ import { beforeAll, describe, expect, it } from "vitest"
 import { newDirectory } from "#properties/testing/cli.ts"
 import { sourceCopy } from "#properties/testing/source-copy.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { playsEverything, sampleOf } from "#properties/testing/sample.ts"
 
 const { dependencies, devDependencies } = JSON.parse(readFileSync(packageFile("package.json"), "utf8"))
 
@@ -103,7 +104,7 @@ describe("the tarball", () => {
   })
   it("runs every command on every Node, and writes the same bytes", () => {
     const inputs = packageFile("traces/fixtures/digest-inputs.ndjson.gz")
-    const outputs = Object.entries(nodes).map(([version, env]) => {
+    const outputs = sampleOf(Object.entries(nodes), 3).map(([version, env]) => {
       expect(succeeds(project, env, "node --version")).toMatch(`v${version}.`)
       runsEveryCommand(project, env)
       const count = ["20", "26"].includes(version) ? 8 : 2
@@ -194,7 +195,8 @@ const commandIn = (page, pattern) => pattern.exec(readFileSync(packageFile(page)
 const withLibrary = (directory) => cpSync(packageFile("dist/lib"), join(directory, "dist/lib"), { recursive: true })
 
 describe("the README's command for a git URL", () => {
-  it.each([[10, 20], [11, 22], [12, 24]])("builds the files of the tarball with npm %i on Node %i", (npm, node) => {
+  const versions = sampleOf([[12, 24], [11, 22], [10, 20]], 3)
+  it.each(versions)("builds the files of the tarball with npm %i on Node %i", (npm, node) => {
     const env = withManager(`npm${npm}`, nodes[node])
     const repository = sourceCopy()
     if (npm !== 10) withLibrary(repository)
@@ -218,6 +220,7 @@ describe("pnpm", () => {
     succeeds(directory, env, commandIn("docs/getting-started.md", /`(pnpm add .*?)`/))
     expect(succeeds(directory, env, `pnpm exec plimsoll replay ${golden}`)).toMatch(/^same: /)
   })
+  if (!playsEverything) return
   it("installs and builds a checkout, which names the build while it lacks one", () => {
     const env = withManager("pnpm12", nodes[24])
     const checkout = sourceCopy()

@@ -11,6 +11,7 @@ import { campaignDataIn } from "#properties/testing/campaign-page.ts"
 import { givesVerdict, invocations, invoke } from "#properties/testing/invocations.ts"
 import { lostSinceRelease } from "#properties/testing/release-surface.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
+import { sampleOf } from "#properties/testing/sample.ts"
 
 // SARIF's schema is in draft 4, which only the older Ajv of this package reads.
 const requireSarif = createRequire(createRequire(import.meta.url).resolve("@microsoft/jest-sarif"))
@@ -22,6 +23,7 @@ const validateReport = new Ajv2020().compile(JSON.parse(readFileSync(packageFile
 const reportFlags = "--junit junit.xml --sarif report.sarif --markdown report.md".split(" ")
 const flags = [...reportFlags, "--out", "plimsoll-out"]
 const seenModes = new Set()
+let judgedTraces = 0
 
 /** The verdict's word in the report files, after checking that they agree with each other and with the exit code. */
 const wordInFiles = ({ directory, status }, needsPage = true) => {
@@ -81,6 +83,7 @@ const expectJudgeToHold = async (directory) => {
   )
   for (const trace of traces.slice(0, 3)) {
     const { stdout } = await inProcess("judge", join(directory, trace), "--json", "--out", newDirectory())
+    judgedTraces++
     const violated = JSON.parse(stdout).verdicts.filter(({ verdict }) => verdict === "broken")
     expect(
       violated.map(({ id }) => id).filter((id) => id !== "operator.keeps-running"),
@@ -89,11 +92,12 @@ const expectJudgeToHold = async (directory) => {
   }
 }
 
-it.each(withVerdict)("$name", async (invocation) => {
+it.each(sampleOf(withVerdict, 5))("$name, as text", async (invocation) => {
   const text = await invoke(invocation, flags)
   expect(text.stdout.trimEnd().split("\n").at(-1)).toMatch(new RegExp(`^${wordInFiles(text)}: `))
-  if (isOfCorrectCluster(invocation)) await expectJudgeToHold(text.directory)
+})
 
+it.each(withVerdict)("$name, as JSON", async (invocation) => {
   // The releases were recorded without --out.
   const json = await invoke(invocation, [...reportFlags, "--json"])
   const [{ report, verdict = report.verdict }] = [JSON.parse(json.stdout)].flat()
@@ -104,25 +108,29 @@ it.each(withVerdict)("$name", async (invocation) => {
     json.status
   ])
   if (invocations.includes(invocation)) expect(lostSinceRelease(invocation, json)).toEqual([])
+  if (isOfCorrectCluster(invocation)) await expectJudgeToHold(json.directory)
 })
 
 const withTypo = ["campaign", "openb", "controller", "scenario", "serve", "envtest", "judge"].map(
   (mode) => `${mode} held`
 )
 
-it.each(invocations.filter(({ name }) => withTypo.includes(name)))(
-  "$name is inconclusive with an expectation that selects nothing",
-  async (invocation) => {
-    const ended = await invoke(invocation, [
-      ...flags,
-      "--properties",
-      packageFile("traces/fixtures/claims/expect-of-none.yaml")
-    ])
-    expect([ended.status, wordInFiles(ended)]).toEqual([5, "inconclusive"])
-    expect(ended.stdout).toContain("inconclusive: expect.five was never exercised")
-  }
-)
+it.each(
+  sampleOf(
+    invocations.filter(({ name }) => withTypo.includes(name)),
+    3
+  )
+)("$name is inconclusive with an expectation that selects nothing", async (invocation) => {
+  const ended = await invoke(invocation, [
+    ...flags,
+    "--properties",
+    packageFile("traces/fixtures/claims/expect-of-none.yaml")
+  ])
+  expect([ended.status, wordInFiles(ended)]).toEqual([5, "inconclusive"])
+  expect(ended.stdout).toContain("inconclusive: expect.five was never exercised")
+})
 
 it("has covered every mode", () => {
+  expect(judgedTraces).toBeGreaterThan(5)
   expect(seenModes).toEqual(new Set(verdictCommands.flatMap(({ modes }) => modes.map(({ name }) => name))))
 })

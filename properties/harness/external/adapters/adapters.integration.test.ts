@@ -8,6 +8,7 @@ import { firstSyncNotRetried } from "#properties/known-defects/first-sync-not-re
 import { movedSliceProxied } from "#properties/known-defects/moved-slice-proxied.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
+import { playsEverything } from "#properties/testing/sample.ts"
 
 const directory = newDirectory()
 beforeAll(() => void vi.stubEnv("GOFLAGS", GOFLAGS))
@@ -57,7 +58,7 @@ it.each([firstSyncNotRetried, movedSliceProxied])("the real kube-proxy shows $na
   expect([status, report.knownDefects]).toMatchObject([0, [{ says }]])
 })
 
-it("--source finds a mistake in a checkout, and the trace replays without the process", async () => {
+const findsMistakeInCheckout = async () => {
   const module = execFileSync("go", ["list", "-m", "-f", "{{.Dir}}", "k8s.io/kubernetes"], {
     cwd: packageFile("properties/harness/external/adapters/go"),
     encoding: "utf8"
@@ -78,7 +79,10 @@ it("--source finds a mistake in a checkout, and the trace replays without the pr
   const [{ trace }] = report.findings
   expect(trace).toContain("kube-proxy.rules-")
   expect((await inProcess("replay", trace)).stdout).toContain("byte for byte")
-})
+}
+
+// Go compiles the checkout anew, which takes minutes.
+if (playsEverything) it("--source finds a mistake in a checkout, and its trace replays", findsMistakeInCheckout)
 
 it.each([
   [["--release", "latest"], "expected a version of Kubernetes"],

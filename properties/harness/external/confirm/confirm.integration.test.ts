@@ -14,6 +14,7 @@ import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { compareForecast } from "#properties/testing/forecast-comparison.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
 import { encodeLine } from "#traces/format.ts"
+import { sampleOf } from "#properties/testing/sample.ts"
 
 const directory = newDirectory()
 /** The first test builds the adapters. */
@@ -74,7 +75,9 @@ it("a scenario shows a defect that the simulator lacks", { timeout }, async () =
   expect((await inProcess("show", kubernetes.trace, "--html", join(directory, "defect.html"))).status).toBe(0)
 })
 
-it.each(globSync("examples/known-defects/*.md"))("the command of %s shows its defect", { timeout }, async (file) => {
+const reports = sampleOf(globSync("examples/known-defects/*.md").sort(), 5)
+
+it.each(reports)("the command of %s shows its defect", { timeout }, async (file) => {
   const [, command] = /^npx plimsoll (.+)$/m.exec(readFileSync(file, "utf8"))
   const { report, status } = await reportOf("report", ...command.split(" "))
   expect([status, report.findings]).toEqual([0, []])

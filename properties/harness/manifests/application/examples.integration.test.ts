@@ -5,6 +5,7 @@ import { join } from "node:path"
 import { afterAll, expect, it } from "vitest"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { inProcess } from "#properties/testing/cli.ts"
+import { sampleOf } from "#properties/testing/sample.ts"
 
 const out = mkdtempSync(join(tmpdir(), "plimsoll-examples-"))
 afterAll(() => rmSync(out, { recursive: true }))
@@ -50,7 +51,7 @@ it("knows every example", () => {
   expect(readdirSync(packageFile("examples/manifests")).sort()).toEqual(Object.keys(examples))
 })
 
-it.each(Object.entries(examples))("finds %s, and its fix holds", async (name, [id, reason, word]) => {
+it.each(sampleOf(Object.entries(examples), 2))("finds %s, and its fix holds", async (name, [id, reason, word]) => {
   const { findings: [finding], lines, report, status } = await check(name, "broken")
   expect(finding).toMatchObject({ id, message: expect.stringContaining(reason), isMinimal: true })
   expect(status).toBe(finding.kind === "safety" ? 1 : 2)
