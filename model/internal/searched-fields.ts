@@ -54,7 +54,7 @@ export const fieldsInSearch: Readonly<Record<string, Column>> = {
       readinessGates resources restartPolicy runtimeClassName schedulerName terminationGracePeriodSeconds tolerations
       topologySpreadConstraints volumes`,
     simulated: `automountServiceAccountToken dnsPolicy hostIPC hostPID hostUsers hostname os preemptionPolicy
-      securityContext serviceAccount serviceAccountName subdomain`
+      securityContext serviceAccount serviceAccountName shareProcessNamespace subdomain`
   }),
   Affinity: column({ searched: "nodeAffinity podAffinity podAntiAffinity" }),
   NodeAffinity: terms,

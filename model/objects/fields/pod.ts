@@ -137,11 +137,10 @@ export const podFields: Table = {
       modelled("kubelet")
     ),
     ...each("affinity initContainers nodeSelector overhead priority volumes", modelled("scheduler", "kubelet")),
-    ...each(
-      "automountServiceAccountToken hostIPC hostPID priorityClassName serviceAccount serviceAccountName",
-      admission
-    ),
-    ...each("dnsConfig enableServiceLinks hostAliases hostnameOverride shareProcessNamespace", onlyForProgram),
+    ...each("automountServiceAccountToken hostIPC priorityClassName serviceAccount serviceAccountName", admission),
+    ...each("dnsConfig enableServiceLinks hostAliases hostnameOverride", onlyForProgram),
+    hostPID: modelled("api-server", "container-runtime"),
+    shareProcessNamespace: modelled("container-runtime"),
     ...each("hostname subdomain", modelled("endpoint-slice")),
     ...each("preemptionPolicy topologySpreadConstraints", scheduler),
     containers: except(modelled("scheduler", "kubelet"), resize),

@@ -4,7 +4,7 @@
  * Deviates: Two containers of a pod never compete for a port: the first that lists it gets it. A container that exits
  * by itself also exits at once on SIGTERM, although `sleep` as process 1 ignores that signal.
  */
-import { genericRun_ms, genericStart_ms, serverStop_ms } from "#model/limits/container-runtime.ts"
+import { genericRun_ms, genericStart_ms, serverStop_ms, sigtermExitCode } from "#model/limits/container-runtime.ts"
 import type { Container, PodSpec } from "#model/objects/pod.ts"
 import { lastingOf, sidecarsOf } from "#model/objects/pod/roles.ts"
 import { anyPort, isMissing, type Program, programOf } from "#model/objects/programs.ts"
@@ -98,7 +98,13 @@ const genericProgram = (rules: ProgramRules, pod: PodLike, container: Container)
   if (run_ms < Infinity) {
     return { kind: "job", ...common, run_ms, exitCode: settings["exit-code"] ?? script.exitCode ?? 0 }
   }
-  if (shutdown === "ignore" || (script.isPlain && !settings.shutdown)) return { kind: "stubborn", ...common }
+  if (shutdown === "ignore") return { kind: "stubborn", ...common }
+  if (script.isPlain && !settings.shutdown) {
+    // A plain command has no handler for SIGTERM, and the kernel drops such a signal only for process 1.
+    const isProcessOne = pod.spec.shareProcessNamespace !== true && pod.spec.hostPID !== true
+    return isProcessOne ? { kind: "stubborn", ...common }
+      : { kind: "server", ...common, exitCode: sigtermExitCode, drain_ms: 0, stop_ms: 0 }
+  }
   const drain_ms = shutdown === "immediate" ? 0 : durationOf(shutdown)
   return { kind: "server", ...common, exitCode, drain_ms, stop_ms: drain_ms + serverStop_ms }
 }

@@ -28,7 +28,8 @@ const digests = new Map([
   [17, "6b7bc8d2560fba49"],
   [18, "4e028ea89e4b78a8"],
   [19, "657e8ce158d64366"],
-  [20, "081660097a7981b7"]
+  [20, "081660097a7981b7"],
+  [21, "4ce6df5e0e15b00a"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
