@@ -176,7 +176,9 @@ class Comparison {
       const expected = isPart && lacking.length === 0 ? "lacks that" : `is ${shownValues(entry, lacking, extra[0])}`
       const isHidden = entry.ref.kind === "Secret" && extra.length > 0 && lacking.length > 0
       const text = isHidden ? `${field} has another value than it has` : `${field} ${found}, but ${expected}`
-      return [{ entry, field, text, isDoubtful: isImmutableIn(entry.ref.kind, field) }]
+      // Other tools add labels and annotations too, so many controllers merge them and remove none.
+      const isKeptMetadata = /(^|\.)metadata\.(labels|annotations)\./.test(field) && fresh.length === 0
+      return [{ entry, field, text, isDoubtful: isKeptMetadata || isImmutableIn(entry.ref.kind, field) }]
     })
   }
 
