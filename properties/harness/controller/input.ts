@@ -10,6 +10,7 @@ import type { ControllerFlags } from "#properties/harness/controller/flags.ts"
 import { readApplication } from "#properties/harness/manifests/read-application.ts"
 import { readSettings } from "#properties/harness/manifests/settings.ts"
 import { loadChoice } from "#properties/harness/engine/mode/user-properties.ts"
+import { readWithSamples } from "#properties/harness/controller/sample-files.ts"
 import { divide, withRequiredFields } from "#properties/harness/controller/trials/samples.ts"
 import {
   findController,
@@ -117,7 +118,9 @@ const renders = (directory: string): boolean => {
 }
 
 const fromManifests = async (flags: ControllerFlags): Promise<Read> => {
-  const prepared = await readApplication(flags).catch((error: unknown) => Promise.reject(withSamplesHint(error, flags)))
+  const prepared = await readApplication(flags, readWithSamples).catch((error: unknown) =>
+    Promise.reject(withSamplesHint(error, flags))
+  )
   checkExpectationsFile(flags.properties, { objects: prepared.application.objects, isComplete: false })
   if (flags.values.length + flags.set.length > 0 && prepared.manifests.every(({ chart }) => chart === undefined)) {
     throw new BadInput({ message: "--values and --set need a Helm chart, and -f names none" })

@@ -43,8 +43,8 @@ export const withInput = (prepared: Prepared, input: Input): Prepared & Origin =
 })
 
 /** Charts are rendered. Rejects with BadInput. */
-export const readApplication = async (given: InputFlags): Promise<Prepared & Origin> => {
-  const input = readInput(given)
+export const readApplication = async (given: InputFlags, read?: Reader): Promise<Prepared & Origin> => {
+  const input = readInput(given, read)
   const { cluster, flags, manifests } = input
   return withInput(
     prepare(manifests, { namespace: flags.namespace, cluster, hasControllers: "command" in flags }),
