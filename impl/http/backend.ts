@@ -26,6 +26,21 @@ export interface Answer {
   readonly status?: Status | undefined
 }
 
+/** A command that a client runs in a running container. */
+export interface Exec {
+  readonly namespace: string
+  readonly pod: string
+  readonly container: string
+  readonly command: ReadonlyArray<string>
+}
+
+/** By default a command prints nothing, and exits with 0. */
+export interface ExecResult {
+  readonly stdout?: string
+  readonly stderr?: string
+  readonly exitCode?: number
+}
+
 export interface Backend {
   readonly onResponse?: ((answer: Answer) => void) | undefined
   /** True if the resources that the next release's components need are served, without objects. */
@@ -39,6 +54,8 @@ export interface Backend {
   readonly webhookAgent?: Agent | undefined
   /** Returns the text that replaces a container's log, if there is one. */
   readonly givenLog?: ((pod: string, container: string) => string | undefined) | undefined
+  /** Without it, `pods/exec` is not simulated. */
+  readonly onExec?: ((exec: Exec) => ExecResult) | undefined
   /** The settings of the simulated programs, by image. */
   readonly programs?: ProgramRules | undefined
   /** The same array for as long as the resources do not change. */

@@ -1,4 +1,5 @@
 /** A request that the HTTP server answers itself, without a write to the cluster, and its reply. */
+import type { Duplex } from "node:stream"
 import type { Backend } from "#impl/http/backend.ts"
 import type { User } from "#impl/ports/api.ts"
 
@@ -16,7 +17,11 @@ export interface Call {
   readonly signal: AbortSignal
 }
 
-/** An object in the negotiated media type, or text, by default plain, that is sent as it is produced. */
+/**
+ * An object in the negotiated media type; text, by default plain, that is sent as it is produced; or another protocol
+ * that takes over the connection.
+ */
 export type Reply =
   | { readonly code: number; readonly object: object }
   | { readonly text: AsyncIterable<string> | Iterable<string>; readonly mediaType?: string }
+  | { readonly upgrade: (socket: Duplex) => void }

@@ -1,5 +1,7 @@
 /** Answers one HTTP request. Every failure is a Status. */
-import type { Http2ServerRequest, Http2ServerResponse } from "node:http2"
+import { type IncomingMessage, ServerResponse } from "node:http"
+import type { Http2SecureServer, Http2ServerRequest, Http2ServerResponse } from "node:http2"
+import type { Socket } from "node:net"
 import { stringify } from "yaml"
 import { failure, internalError, methodNotAllowed, outcomeUnknown } from "#impl/api-server/status.ts"
 import type { CallResult, WatchMail } from "#impl/client/transport.ts"
@@ -13,6 +15,7 @@ import { componentStatusAt } from "#impl/http/component-statuses.ts"
 import { converted, hasConversionWebhook } from "#impl/http/conversion.ts"
 import { discoveryAt } from "#impl/http/discovery.ts"
 import { checkDuplicateFields } from "#impl/http/duplicate-fields.ts"
+import { execAt } from "#impl/http/exec.ts"
 import { logAt } from "#impl/http/logs.ts"
 import { entityTagOf, openApiAt } from "#impl/http/openapi.ts"
 import { gnosticOf } from "#impl/http/openapi/gnostic.ts"
@@ -66,7 +69,7 @@ class Exchange {
     this.#response.on("close", () => closed.abort("closed"))
     const call: Call = { backend: this.#backend, user, client, method, path, query, signal: closed.signal,
       body: async () => decodeBody(await readBody(this.#request), mediaTypeOf(headers["content-type"])) }
-    const reply = access.answer(call) ?? logAt(call, this.#backend.programs)
+    const reply = access.answer(call) ?? logAt(call, this.#backend.programs) ?? execAt(call, headers)
     if (reply !== undefined) return this.#reply(await reply)
     if (path === "/openapi/v2") return this.#openApiV2()
     const { as, mediaType } = negotiate(headers.accept)
@@ -127,6 +130,10 @@ class Exchange {
 
   async #reply(reply: Reply): Promise<void> {
     const { accept } = this.#request.headers
+    if ("upgrade" in reply) {
+      this.#response.statusCode = 101
+      return reply.upgrade(this.#request.socket)
+    }
     if ("object" in reply) {
       // A review has no table.
       const hasTable = "kind" in reply.object && reply.object.kind === "Table"
@@ -243,3 +250,14 @@ export const handlerOf = (backend: Backend, access: Access) =>
     const exchange = new Exchange(backend, request, response)
     exchange.answer(access).catch((error: unknown) => exchange.fail(error)).then(() => exchange.report())
   }
+
+/** Node passes a request for an upgrade without a response. This gives it one, which can refuse the request. */
+export const handleUpgrades = (server: Http2SecureServer): void => {
+  server.on("upgrade", (request: IncomingMessage, socket: Socket) => {
+    const response = Object.assign(new ServerResponse(request), { shouldKeepAlive: false })
+    response.assignSocket(socket)
+    response.on("finish", () => socket.resume().end())
+    socket.on("error", () => {}).on("end", () => socket.end())
+    server.emit("request", request, response)
+  })
+}

@@ -60,7 +60,8 @@ const optionsOf = ({ backend, query }: Call, pod: string): Options => {
     limitBytes }
 }
 
-const containerOf = ({ metadata, spec }: Pod, name: string | null): Container => {
+/** Throws Refusal. */
+export const containerOf = ({ metadata, spec }: Pod, name: string | null): Container => {
   const all = [...spec.initContainers ?? [], ...spec.containers, ...spec.ephemeralContainers ?? []] as Array<Container>
   const found = name ? all.find((one) => one.name === name) : spec.containers.length === 1 && spec.containers[0]
   if (found) return found
@@ -69,7 +70,7 @@ const containerOf = ({ metadata, spec }: Pod, name: string | null): Container =>
       + `[${all.map((one) => one.name).join(" ")}]`)
 }
 
-const statusOf = ({ status }: Pod, container: string): ContainerStatus | undefined =>
+export const statusOf = ({ status }: Pod, container: string): ContainerStatus | undefined =>
   [...status.containerStatuses ?? [], ...status.initContainerStatuses ?? [], ...status.ephemeralContainerStatuses ?? []]
     .find(({ name }) => name === container)
 

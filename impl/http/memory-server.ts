@@ -4,7 +4,7 @@ import type { Duplex } from "node:stream"
 import { Access } from "#impl/http/access.ts"
 import type { Backend } from "#impl/http/backend.ts"
 import { certifyFromSeed } from "#impl/http/certificates.ts"
-import { handlerOf } from "#impl/http/handler.ts"
+import { handlerOf, handleUpgrades } from "#impl/http/handler.ts"
 import type { SimulatedHost } from "#impl/http/simulated-host.ts"
 
 /** Node's longest timer. The host's time must not end the handshake of a paused client. */
@@ -45,6 +45,7 @@ export class MemoryServer {
       handle(request, response)
     })
     Object.assign(server, { keepAliveTimeout: 0 })
+    if (backend.onExec !== undefined) handleUpgrades(server)
     return (connection) => void server.emit("connection", connection)
   }
 }

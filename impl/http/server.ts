@@ -6,7 +6,7 @@ import { networkInterfaces } from "node:os"
 import { Access } from "#impl/http/access.ts"
 import type { Backend } from "#impl/http/backend.ts"
 import { certify, type KeyPair } from "#impl/http/certificates.ts"
-import { handlerOf } from "#impl/http/handler.ts"
+import { handlerOf, handleUpgrades } from "#impl/http/handler.ts"
 import { administratorName } from "#impl/http/tokens.ts"
 
 /** Of an HTTP/1.1 connection. Source: apiserver pkg/server/secure_serving.go IdleTimeout, v1.36. */
@@ -76,7 +76,10 @@ export const listen = async (port: number, options: ListenOptions = {}): Promise
   return {
     url: `https://${reachedAt}:${(server.address() as AddressInfo).port}`, certificate: cert, token: access.token,
     client, tokenFor: (...account) => access.tokenFor(...account),
-    serve: (backend) => void server.on("request", handlerOf(backend, access)),
+    serve: (backend) => {
+      server.on("request", handlerOf(backend, access))
+      if (backend.onExec !== undefined) handleUpgrades(server)
+    },
     close: () => {
       server.close()
       for (const socket of sockets) socket.destroy()

@@ -91,11 +91,12 @@ const replayCommand = (scenario: string, { faults, workload }: TrialPlan, { camp
   const keys = ["go", "clock", "realTime", "horizonMinutes", "quietSeconds", "turnSeconds", "administrator"] as const
   const changed = keys.filter((key) => flags[key] !== controllerFlags[key].default).map((key) => [key, flags[key]])
   const implied = flags.go === undefined ? workload.shipped?.workload.metadata.name : undefined
+  const { podExecs, podLogs, servers } = workload.world!
   return commandText(["check"], {
     filename: scenario,
     ...Object.fromEntries(changed),
     deployment: flags.deployment ?? implied,
-    config: workload.world!.servers.length + workload.world!.podLogs.length > 0 ? flags.config : undefined,
+    config: servers.length + podLogs.length + podExecs.length > 0 ? flags.config : undefined,
     world: hasCalledServers(campaign) ? workload.world!.name : undefined,
     from: faults.some(({ type }) => type === "upgrade") ? flags.from : undefined,
     command: flags.command

@@ -62,6 +62,7 @@ import {
 } from "#properties/harness/controller/sample-report.ts"
 import {
   callsOf,
+  execsOf,
   hasCalledServers,
   notCheckedInWorld,
   worldFacts
@@ -287,6 +288,7 @@ const jsonOf = (checked: Checked): object => {
     samples: sampleOutcomes(baseline),
     madeUp: baseline.added.map(subjectOf),
     world: hasCalledServers(campaign) ? { name: baseline.workload.world!.name, calls: callsOf(campaign) } : undefined,
+    execs: execsOf(campaign),
     versionChanges: knownSecrets.maskAll(campaign.versionChanges?.changes),
     wall_ms,
     properties: properties.map(({ id }) => id),

@@ -2,6 +2,7 @@
 import { plural } from "#properties/harness/engine/counts.ts"
 import type { Campaign } from "#properties/harness/controller/trials.ts"
 import type { StepRecord } from "#properties/harness/controller/trials/reference.ts"
+import { isExec } from "#properties/harness/controller/trials/world/calls.ts"
 import { dialectOf, type WorldName } from "#properties/harness/manifests/world-settings.ts"
 import { listed } from "#properties/harness/engine/report/report.ts"
 import { limited } from "#properties/harness/engine/report/summary.ts"
@@ -9,7 +10,7 @@ import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.t
 import type { Fact } from "#traces/page-data/campaign.ts"
 
 const requests_max = 5
-const remedy = "`servers` in plimsoll.yaml can give it the right answers"
+const remedyWith = (keys: string): string => `${keys} in plimsoll.yaml can give it the right answers`
 
 const worldText = (name: WorldName): string => {
   if (name === "refuses") return "every host refuses, unless plimsoll.yaml describes it"
@@ -18,27 +19,39 @@ const worldText = (name: WorldName): string => {
   return `every host answers${ways.length === 0 ? "" : `, with ${ways.join(" and ")}`}`
 }
 
-export const hasCalledServers = ({ tally }: Campaign): boolean => tally.calls.size + tally.unreachable.size > 0
+export const hasCalledServers = ({ tally }: Campaign): boolean =>
+  tally.unreachable.size > 0 || ![...tally.calls].every(isExec)
 
 export const callsOf = ({ tally }: Campaign): ReadonlyArray<string> =>
-  [...tally.calls].map((call) => knownSecrets.mask(call))
+  [...tally.calls].filter((call) => !isExec(call)).map((call) => knownSecrets.mask(call))
+
+export const execsOf = ({ tally }: Campaign): ReadonlyArray<string> =>
+  [...tally.calls].filter(isExec).map((call) => knownSecrets.mask(call))
 
 export const worldFacts = (campaign: Campaign, isVerbose: boolean): ReadonlyArray<Fact> => {
-  if (!hasCalledServers(campaign)) return []
   const { name } = campaign.baseline.workload.world!
-  return [["World", `${worldText(name)} (--world ${name})`, ...limited(callsOf(campaign), requests_max, isVerbose)]]
+  const section = (heading: string, calls: ReadonlyArray<string>): ReadonlyArray<string> => [
+    heading,
+    ...limited(calls, requests_max, isVerbose)
+  ]
+  const execs = execsOf(campaign)
+  return listed("World", [
+    ...(hasCalledServers(campaign) ? section(`${worldText(name)} (--world ${name})`, callsOf(campaign)) : []),
+    ...(execs.length > 0 ? section("exec succeeds without output, unless plimsoll.yaml gives a result", execs) : [])
+  ])
 }
 
 export const notCheckedInWorld = ({ baseline: { workload }, tally }: Campaign): ReadonlyArray<string> => {
   const { hinders, servers } = workload.world!
-  if (workload.virtual === undefined)
-    return servers.length === 0 ? [] : ["`servers` in plimsoll.yaml needs virtual time"]
+  const remedy = remedyWith([...tally.calls].some(isExec) ? "`servers` and `podExecs`" : "`servers`")
   const wasReached = (server: string): boolean =>
     [...tally.calls].some((call) => `${call.split(" ")[1]}:`.startsWith(`${server}:`))
   const unreachable = [...tally.unreachable]
     .filter(([server]) => !wasReached(server) && !server.startsWith("<address>"))
     .map(([server, why]) => `${server} (${why})`)
   const sentences: Array<string> = []
+  if (workload.virtual === undefined && servers.length > 0)
+    sentences.push("`servers` in plimsoll.yaml needs virtual time")
   if (unreachable.length > 0) {
     const more = unreachable.length > requests_max ? ` and ${unreachable.length - requests_max} more` : ""
     sentences.push(`the controller never reached ${unreachable.slice(0, requests_max).join(", ")}${more}; ${remedy}`)

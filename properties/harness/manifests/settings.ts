@@ -15,7 +15,7 @@ export interface Settings {
   readonly flags: Readonly<Record<string, FlagValue>>
   readonly waivers: ReadonlyArray<Waiver>
   /** For the check of a controller. */
-  readonly world?: Pick<WorldPlan, "podLogs" | "servers">
+  readonly world?: Pick<WorldPlan, "podExecs" | "podLogs" | "servers">
 }
 
 const { config: _config, ...specs }: FlagSpecs = { ...manifestsFlags, ...reportFlags }
@@ -74,11 +74,11 @@ export const readSettings = (path: string): Settings => {
   const [document, second] = readDocuments(path)
   if (document === undefined) return { flags: {}, waivers: [] }
   if (second !== undefined) throw badInputAt(second, [], "the settings are one document")
-  const { podLogs = [], servers = [], waivers = [], ...written } = decodeAt(File, document)
+  const { podExecs = [], podLogs = [], servers = [], waivers = [], ...written } = decodeAt(File, document)
   const flags = Object.entries<FlagValue>(written).map(([key, value]) => [key, flagValue(key, value, dirname(path))])
   return {
     flags: Object.fromEntries(flags),
-    world: { podLogs, servers },
+    world: { podExecs, podLogs, servers },
     waivers: waivers.map((waiver, index) => ({
       ...waiver,
       source: { file: document.file, line: document.lineAt(["waivers", index]) }

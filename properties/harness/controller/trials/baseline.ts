@@ -25,6 +25,7 @@ import { refText } from "#properties/framework/object-ref.ts"
 import {
   bestWorld,
   hasCalled,
+  hasCalledServer,
   isHindered,
   Probes,
   soughtObjects,
@@ -151,7 +152,7 @@ class Preparation {
   }
 
   async #chooseWorld({ records }: TrialResult): Promise<boolean> {
-    const step = records.findIndex(hasCalled)
+    const step = records.findIndex(hasCalledServer)
     if (this.#hasChosenWorld || step < 0) return false
     this.#hasChosenWorld = true
     const name = await bestWorld(this.#probes, this.workload, Math.max(step, this.#creation))
@@ -298,7 +299,7 @@ export const baselineOf = async (session: Session, given: Workload, isScenario: 
       workload: {
         ...workload,
         scheduled: reference?.scheduled ?? [],
-        world: { hinders: false, ...(workload.world ?? defaultWorld), isCalled: first.records.some(hasCalled) }
+        world: { hinders: false, ...(workload.world ?? defaultWorld), isCalled: first.records.some(hasCalledServer) }
       },
       sought: preparation.sought ?? [],
       movedTo: preparation.movedTo,

@@ -6,6 +6,7 @@ import { reportsProblem } from "#properties/harness/controller/trials/checks/con
 import type { Reference, StepRecord } from "#properties/harness/controller/trials/reference.ts"
 import { namedRequest, withRandomSuffix } from "#properties/harness/controller/trials/request-name.ts"
 import { fits, recreation, type Workload } from "#properties/harness/controller/trials/workload.ts"
+import { isExec } from "#properties/harness/controller/trials/world/calls.ts"
 import { callFaultTypes, type ControllerFault } from "#properties/harness/manifests/scenario/controller-faults.ts"
 
 /** ASSUMED: later repetitions of a request in one step are like the second. */
@@ -55,7 +56,7 @@ const ofReads = (step: number, { reads }: StepRecord, other: StepRecord): Readon
 /** A read whose answer is lost is like one that fails. */
 const ofCalls = (step: number, { calls }: StepRecord, other: StepRecord): ReadonlyArray<ControllerFault> =>
   [...(calls?.counts.keys() ?? [])]
-    .filter((request) => other.calls?.counts.has(request))
+    .filter((request) => !isExec(request) && other.calls?.counts.has(request))
     .flatMap((request) => callFaultTypes.map((type) => ({ type, step, request })))
     .filter(({ request, type }) => type !== "call-lose-answer" || !request.startsWith("GET "))
 

@@ -159,14 +159,14 @@ export class Examination {
 
   /** Call this before the step is made. The first step has none. */
   begin(step: Step | undefined): void {
-    const { log, requests, workload, world } = this.#stage
+    const { contacts, log, requests, workload } = this.#stage
     this.#before = this.snapshot
     for (const entry of this.#before.state.filter(({ isCreated }) => isCreated)) {
       if (this.#ownerOf(entry) === undefined && this.#intent.size === 0) this.#ownerless.add(entry.uid)
     }
     const outside = this.#before.state.filter(({ ref }) => ref.kind === outsideKind)
     this.#olderOutside = new Set(outside.map(({ uid }) => uid))
-    world?.beginStep()
+    contacts.beginStep()
     this.#prunesClaims &&= "earlier"
     this.#step = step
     this.#earlier = this.#intent

@@ -34,7 +34,7 @@ export interface StepRecord {
   readonly errors: ReadonlyArray<string>
   /** The user's objects, as they were stored at the end of the step. */
   readonly stored: ReadonlyArray<ApiObject>
-  /** On virtual time: its requests to other servers. */
+  /** Its commands in pods and, on virtual time, its requests to other servers. */
   readonly calls?: CallRecord | undefined
   /** The blocks of its source that have run since the trial began. */
   readonly covered?: Uint8Array

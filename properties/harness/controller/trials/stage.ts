@@ -31,6 +31,7 @@ import {
 } from "#properties/harness/controller/trials/finalizers.ts"
 import { World, type WorldOptions } from "#properties/harness/controller/trials/world.ts"
 import { hasContact } from "#properties/harness/controller/trials/world/calls.ts"
+import { Contacts } from "#properties/harness/controller/trials/world/contacts.ts"
 import { defaultWorld, givenLog } from "#properties/harness/manifests/world-settings.ts"
 import type { Entry, State } from "#properties/harness/controller/trials/state.ts"
 
@@ -84,6 +85,7 @@ export class Stage {
   readonly application = new ApplicationState()
   /** Present on virtual time. */
   readonly world: World | undefined
+  readonly contacts: Contacts
   readonly coverage = new Coverage()
   /** Why the current step has failed, if it has. */
   stepFailure: { readonly message?: string; readonly subject?: string } | undefined
@@ -179,6 +181,7 @@ export class Stage {
     this.log = new ControllerLog(this.clock)
     this.requests = new Requests(cluster, observer.tracker, (text) => this.world?.hasMadeUpIdIn(text) === true)
     this.world = this.#openWorld(kubeconfig)
+    this.contacts = this.world?.contacts ?? new Contacts(this.clock)
     this.interceptor = new Interceptor(this.cluster, this.#interception)
     server?.serve(this.interceptor)
     this.controller = new OwnedController({
@@ -196,10 +199,12 @@ export class Stage {
 
   get #interception(): Interception {
     const { onRead, onWrite, workload } = this.#options
+    const { podExecs, podLogs } = workload.world ?? defaultWorld
     return {
       onRead,
       onWrite,
-      givenLog: (pod, container) => givenLog(workload.world?.podLogs ?? [], pod, container),
+      givenLog: (pod, container) => givenLog(podLogs, pod, container),
+      onExec: (exec) => this.contacts.onExec(exec, podExecs, (text) => this.observer.tracker.plain(text)),
       onTraffic: this.observer.onTraffic.bind(this.observer),
       onResult: (request, result) => this.requests.onResult(request, result),
       keepsWatches: workload.skipsTime,
@@ -226,18 +231,18 @@ export class Stage {
    * True if the controller has called a server in this step, and the world does not satisfy it for the samples either.
    */
   get isCutOff(): boolean {
-    if (this.world === undefined || !hasContact(this.world.calls)) return false
+    if (!hasContact(this.contacts.calls)) return false
     return this.workload.world?.hinders ?? this.lacksServer
   }
 
   /** True if the controller's last attempt in this step to reach some server has failed. */
   get lacksServer(): boolean {
-    return (this.world?.calls.failures.size ?? 0) > 0
+    return this.contacts.calls.failures.size > 0
   }
 
   /** True if the controller's last error followed a default answer at once, so that it probably cannot read that. */
   get #rejectsGuess(): boolean {
-    const at_ms = this.world?.lastGuess_ms
+    const at_ms = this.contacts.lastGuess_ms
     return at_ms !== undefined && this.log.hasErrorSince(at_ms) && !this.log.hasErrorSince(at_ms + reaction_ms)
   }
 

@@ -16,7 +16,7 @@ import { runAll, type Session } from "#properties/harness/controller/trials/sess
 import { soughtIn } from "#properties/harness/controller/trials/sought.ts"
 import type { TrialResult } from "#properties/harness/controller/trials/trial.ts"
 import { homeOf, type Workload } from "#properties/harness/controller/trials/workload.ts"
-import { hasContact } from "#properties/harness/controller/trials/world/calls.ts"
+import { hasContact, hasServerContact } from "#properties/harness/controller/trials/world/calls.ts"
 import { defaultWorld, type WorldName, worldNames } from "#properties/harness/manifests/world-settings.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 
@@ -45,6 +45,7 @@ export class Probes {
 }
 
 export const hasCalled = ({ calls }: StepRecord): boolean => calls !== undefined && hasContact(calls)
+export const hasCalledServer = ({ calls }: StepRecord): boolean => calls !== undefined && hasServerContact(calls)
 
 /** The world in which the controller gets furthest within these steps. Other dialects are tried only after an error. */
 export const bestWorld = async (probes: Probes, workload: Workload, steps: number): Promise<WorldName> => {

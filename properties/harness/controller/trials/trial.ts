@@ -156,7 +156,7 @@ class Trial {
 
   async onPanic(): Promise<void> {
     const stage = this.#stage
-    const followsGuess = stage.world?.hasJustGuessed === true
+    const followsGuess = stage.contacts.hasJustGuessed
     stage.busy++
     await stage.wait(panicStack_ms)
     stage.busy--
@@ -197,7 +197,7 @@ class Trial {
   }
 
   #record(): StepRecord {
-    const { cluster, controller, coverage, log, observer, refusals, world } = this.#stage
+    const { cluster, contacts, controller, coverage, log, observer, refusals } = this.#stage
     const { logsErrors, snapshot } = this.examination
     const pods = [...cluster.committed("pods").values()] as ReadonlyArray<Pod>
     return {
@@ -207,7 +207,7 @@ class Trial {
       stored: snapshot.state
         .filter(({ isCreated, resource }) => !isCreated && isCustom(resource))
         .flatMap(({ ref, resource }) => cluster.committed(resource).get(keyOfRef(ref)) ?? []),
-      calls: world && { ...world.calls },
+      calls: { ...contacts.calls },
       covered: coverage.bytes,
       ...this.#timing,
       refusals,

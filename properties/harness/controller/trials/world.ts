@@ -10,8 +10,9 @@ import {
   type Destination,
   isLoopback
 } from "#properties/harness/controller/trials/world/addresses.ts"
-import { Calls, partsOf } from "#properties/harness/controller/trials/world/calls.ts"
+import { type Calls, partsOf } from "#properties/harness/controller/trials/world/calls.ts"
 import { Collections } from "#properties/harness/controller/trials/world/collections.ts"
+import { Contacts } from "#properties/harness/controller/trials/world/contacts.ts"
 import { forward, Peer } from "#properties/harness/controller/trials/world/peer.ts"
 import {
   type Answer,
@@ -61,10 +62,7 @@ const connect_max_ms = 127_000
 const injectedError: Answer = { status: 503, body: { message: "a fault that Plimsoll injected" } }
 
 export class World implements Network {
-  /** Those of the current step. */
-  calls = new Calls()
-  /** When the last request of this step came, if it got a default success. */
-  lastGuess_ms: number | undefined
+  readonly contacts: Contacts
   readonly #options: WorldOptions
   readonly #simulation: Simulation
   readonly #addresses: Addresses
@@ -72,13 +70,12 @@ export class World implements Network {
   /** By the host outside the cluster, or by the uid of the pod or Service. */
   readonly #collections = new Map<string, Collections>()
   readonly #generatedIds = new Set<string>()
-  /** When the last request came that got a default answer, whether a success or not. */
-  #lastDefault_ms = -Infinity
   #lastAnswer = { request: "", at_ms: 0 }
 
   constructor(options: WorldOptions) {
     this.#options = options
     this.#simulation = options.cluster.host!
+    this.contacts = new Contacts(this.#simulation.clock)
     this.#addresses = new Addresses(options.application, options.namespace)
   }
 
@@ -92,14 +89,8 @@ export class World implements Network {
     }
   }
 
-  beginStep(): void {
-    this.calls = new Calls()
-    this.lastGuess_ms = undefined
-  }
-
-  /** True if the controller has just got a default answer, which lacks most fields of a real one. */
-  get hasJustGuessed(): boolean {
-    return this.#simulation.clock.now_ms() - this.#lastDefault_ms <= 2 * latency_ms.usual
+  get #calls(): Calls {
+    return this.contacts.calls
   }
 
   /** True once a server has answered the controller in this trial. */
@@ -114,8 +105,8 @@ export class World implements Network {
   resolve(name: string): string | undefined {
     const address = this.#addresses.resolve(name)
     const plain = this.#options.observer.tracker.plain(name.replace(/\.cluster\.local\.?$/, ""))
-    if (address === undefined) this.calls.failures.set(plain, "no such host")
-    else this.calls.failures.delete(plain)
+    if (address === undefined) this.#calls.failures.set(plain, "no such host")
+    else this.#calls.failures.delete(plain)
     return address
   }
 
@@ -136,7 +127,7 @@ export class World implements Network {
     )
     const isUp = given.length > 0 ? object === undefined || status === "up" : status === "up" && plan.name !== "refuses"
     // A process often calls its own listener before that is open.
-    if (!isUp && !isLoopback(host)) this.calls.failures.set(name, status === "silent" ? "no route" : "refused")
+    if (!isUp && !isLoopback(host)) this.#calls.failures.set(name, status === "silent" ? "no route" : "refused")
     if (status === "silent") return { ignore: (giveUp) => void clock.after(connect_max_ms, giveUp) }
     if (!isUp) return undefined
 
@@ -155,7 +146,7 @@ export class World implements Network {
       const now = object && this.#addresses.destinationAt(address)
       return now !== undefined && (now.status !== "up" || now.object?.metadata.uid !== object!.metadata.uid)
     }
-    this.calls.failures.delete(target.name)
+    this.#calls.failures.delete(target.name)
     serve(connection, this.#simulation.clock, {
       passesHttp2: target.connect !== undefined,
       // A client keeps a connection open, but it ends with its pod.
@@ -168,13 +159,13 @@ export class World implements Network {
     const request = `CONNECT ${name}`
     const server = connect?.()
     if (server === undefined) {
-      this.calls.failures.set(name, "not HTTP")
+      this.#calls.failures.set(name, "not HTTP")
       return void connection.destroy()
     }
-    const fault = this.#options.onCall({ request, nth: this.calls.count(request) })
+    const fault = this.#options.onCall({ request, nth: this.#calls.count(request) })
     const close = (): void => [connection, server].forEach((end) => end.destroy())
     connection.on("data", (bytes: Buffer) =>
-      this.calls.addParts(request, [`bytes=${this.#plain(bytes.toString("latin1"))}`])
+      this.#calls.addParts(request, [`bytes=${this.#plain(bytes.toString("latin1"))}`])
     )
     connection.on("close", close)
     server.on("error", close)
@@ -188,13 +179,13 @@ export class World implements Network {
   #onRequest({ abort, answer, request: outgoing }: Exchange, target: Target): void {
     const { clock } = this.#simulation
     const request = `${outgoing.method} ${target.name} ${this.#plain(outgoing.path)}`
-    const nth = this.calls.count(request)
+    const nth = this.#calls.count(request)
     const fault = this.#options.onCall({ request, nth })
-    this.calls.addParts(
+    this.#calls.addParts(
       request,
       partsOf(outgoing).map((part) => this.#plain(part))
     )
-    this.lastGuess_ms = undefined
+    this.contacts.lastGuess_ms = undefined
     if (fault === "call-silence") return
     const last = this.#lastAnswer
     const isLongPoll =
@@ -212,10 +203,8 @@ export class World implements Network {
     )
     if (response !== undefined) return onAnswer({ status: 200, ...response })
     if (target.connect !== undefined) return this.#forward(outgoing, target.connect(), onAnswer)
-    this.calls.guessed.add(request)
-    this.#lastDefault_ms = clock.now_ms()
     const guess = this.#collectionsOf(target.destination).answer(outgoing)
-    if (guess.status < 300) this.lastGuess_ms = clock.now_ms()
+    this.contacts.onGuess(request, guess.status < 300)
     onAnswer(guess)
   }
 

@@ -24,6 +24,7 @@ export interface Interception {
   /** The cluster has responded to a request. */
   readonly onResult?: (request: Request, result: CallResult) => void
   readonly givenLog?: Backend["givenLog"]
+  readonly onExec?: Backend["onExec"]
   /** The cluster has got a request. */
   readonly onSent?: () => void
 }
@@ -80,6 +81,9 @@ export class Interceptor implements Backend {
   get givenLog(): Backend["givenLog"] {
     return this.#interception.givenLog
   }
+  get onExec(): Backend["onExec"] {
+    return this.#interception.onExec
+  }
   get host(): Backend["host"] {
     return this.#cluster.host
   }
@@ -107,7 +111,7 @@ export class Interceptor implements Backend {
   forReplica(replica: number): Backend {
     const { advance, committed, givenLog, host, now_ms, programs, resources, webhookAgent, webhookPorts } = this
     return { advance, committed, givenLog, host, now_ms, programs, resources, webhookAgent, webhookPorts,
-      onUnserved: this.onUnserved,
+      onExec: this.onExec, onUnserved: this.onUnserved,
       send: (userAgent, request, onMail) => this.send(userAgent, request, onMail, replica) }
   }
 

@@ -20,6 +20,14 @@ const parts_max = 500
 const part_max = 300
 const incidentalHeader = /^(:|content-length|host|date|user-agent|accept-encoding|traceparent)/
 
+/** A command in a pod is the request "EXEC NAME.NAMESPACE.pod COMMAND". */
+export const execVerb = "EXEC"
+export const isExec = (request: string): boolean => request.startsWith(`${execVerb} `)
+
+/** False if the controller has only run commands in pods. */
+export const hasServerContact = ({ counts, failures }: CallRecord): boolean =>
+  failures.size > 0 || ![...counts.keys()].every(isExec)
+
 export const hasContact = ({ counts, failures }: CallRecord): boolean => counts.size + failures.size > 0
 
 export const partsOf = ({ body, headers, query }: OutgoingRequest): ReadonlyArray<string> => {
