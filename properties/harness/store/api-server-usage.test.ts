@@ -9,7 +9,7 @@ import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 
 /**
- * The output of testing/small-store/record-requests.ts for kube-apiserver 1.34.3 on etcd 3.4.16, once with and once
+ * The output of testing/small-store/record-requests.ts for kube-apiserver 1.36.3 on etcd 3.6.8, once with and once
  * without --watch-cache, and with --etcd-compaction-interval=5s. The clients created, applied, updated, deleted, listed
  * and watched ConfigMaps and Events: in pages, by name, and at an exact resourceVersion.
  */
@@ -39,14 +39,14 @@ const recordedForms = [
   "Watch(create(compact_rev_key start_revision))",
   "Watch(create(key prev_kv progress_notify range_end start_revision))",
   "Watch(create(key prev_kv range_end start_revision))",
-  "Watch(create(key prev_kv start_revision))"
+  "Watch(create(key prev_kv start_revision))",
+  "Watch(progress())"
 ]
 
-/** The source of 1.36 has these too. The recording lacks progress because its etcd was too old for that. */
+/** The source of 1.36 has these too, but those clients did not cause them. */
 const formsInSource = [
   "Range(key keys_only range_end)", // etcd3/store.go getKeys
-  "Watch(create(key prev_kv progress_notify start_revision))", // etcd3/watcher.go startWatching
-  "Watch(progress())" // etcd3/watcher.go RequestWatchProgress
+  "Watch(create(key prev_kv progress_notify start_revision))" // etcd3/watcher.go startWatching
 ]
 
 /** The sources are below pkg/storage in k8s.io/apiserver v0.36.3, or in etcd's client/v3. Each row names a case. */
