@@ -7,6 +7,7 @@
  * Source: kubernetes pkg/kubeapiserver/options/plugins.go for their order, v1.36.
  */
 import { Effect } from "effect"
+import { checkAdminAccess } from "#impl/api-server/admission/admin-access.ts"
 import { withDefaultIngressClass } from "#impl/api-server/admission/ingress-class.ts"
 import { checkPodSecurity } from "#impl/api-server/admission/pod-security.ts"
 import { withRuntimeClass } from "#impl/api-server/admission/runtime-class.ts"
@@ -120,6 +121,9 @@ export class Admission {
     const { cachers } = this.#base
     if (isKind(object, "PriorityClass") && this.#has("Priority")) {
       return checkSingleDefault(object, existing === undefined, cachers)
+    }
+    if (existing === undefined && (isKind(object, "ResourceClaim") || isKind(object, "ResourceClaimTemplate"))) {
+      return checkAdminAccess(cachers, resource, object)
     }
     const reason = this.#checkLimits(object, existing) ?? this.#checkResize(object, existing)
     if (reason !== undefined) return forbiddenTo(resource, object.metadata.name, reason)

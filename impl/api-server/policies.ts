@@ -69,7 +69,7 @@ export class Policies {
       for (const failure of allParams.flatMap((params) =>
         failuresOf(bound.policy, this.inputs(version, change, params))
       )) {
-        if (actions.includes("Deny")) return yield* denial(failure)
+        if (failure.denies === true || actions.includes("Deny")) return yield* denial(failure)
         if (actions.includes("Warn")) this.#context.warn?.(`Validation failed for ${title}: ${failure.message}`)
       }
     })

@@ -4,6 +4,7 @@
  * It does not check `spec.os`, sysctls or AppArmor.
  * Source: pkg/kubelet/lifecycle/predicate.go, v1.36.
  */
+import type { RejectionReason } from "#model/kubelet/admission/reasons.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod, PodSpec } from "#model/objects/pod.ts"
 import { type Amounts, amountsOf, requestsOf } from "#model/objects/requests.ts"
@@ -73,7 +74,7 @@ export const missingFor = (pod: Pod, active: Iterable<Pod>, node: NodeInfo): Amo
   return missing
 }
 
-const rejectionOf = (reason: string, message: string): Rejection =>
+const rejectionOf = (reason: RejectionReason, message: string): Rejection =>
   ({ reason, message: `Pod was rejected: ${message}` })
 
 /** For a critical pod that would lack these amounts even after every possible preemption. */

@@ -75,17 +75,17 @@ export class Devices {
     return this.#written.get(keyOf(cached)) ?? cached
   }
 
-  /** The pod's claims, or the reason why it cannot be attempted. */
+  /** The claim of each of the pod's entries, or the reason why it cannot be attempted. */
   claimsOf(pod: Pod): ReadonlyArray<ResourceClaim> | string {
-    const claims = new Set<ResourceClaim>()
+    const claims: Array<ResourceClaim> = []
     for (const entry of entriesOf(pod)) {
       const cached = claimFor(pod, entry, (key) => this.#claims.get(key))
       if (cached === undefined) return `could not find the ResourceClaim of "${entry.name}"`
       if (cached.metadata.deletionTimestamp !== undefined)
         return `resourceclaim "${cached.metadata.name}" is being deleted`
-      claims.add(this.#newest(cached))
+      claims.push(this.#newest(cached))
     }
-    return [...claims]
+    return claims
   }
 
   readonly classOf = (name: string): DeviceClass | undefined => this.#classes.get(name)

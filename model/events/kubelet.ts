@@ -67,7 +67,7 @@ export const KubeletEvent = [
   /** A critical pod does not fit. `victims`: the UIDs of the pods that are preempted for it. */
   Schema.Struct({ type: Schema.tag("podWorker.preempted"), namespace: Schema.String, pod: Schema.String,
     victims: Schema.Array(Schema.String), isStatic: Schema.optionalKey(Schema.Literal(true)) }),
-  /** Rejected at admission: OutOfRESOURCE, NodeAffinity, Evicted, NodeShutdown or UnexpectedAdmissionError. */
+  /** Rejected at admission. `reason` is that of the pod's status, such as OutOfcpu or NodeAffinity. */
   Schema.Struct({ type: Schema.tag("podWorker.rejected"), namespace: Schema.String, pod: Schema.String,
     reason: Schema.String, isStatic: Schema.optionalKey(Schema.Literal(true)) }),
   /** The containers are being stopped and none will restart. Emitted again when the grace period is shortened. */

@@ -1,6 +1,6 @@
 /** Joins the table of fields with the published schemas. */
 import { fields } from "#model/objects/fields.ts"
-import { annotations } from "#model/objects/fields/annotations.ts"
+import { annotations, labels } from "#model/objects/fields/annotations.ts"
 import type { Row, Rows } from "#model/objects/fields/row.ts"
 import { resolved, type Schema } from "#model/objects/zero-values.ts"
 
@@ -17,6 +17,7 @@ export interface Struct {
   readonly type: string
   readonly fields: ReadonlyArray<Field>
   readonly annotations: Rows
+  readonly labels: Rows
 }
 
 const outsideSpec: ReadonlySet<string> = new Set(["apiVersion", "kind", "metadata", "status"])
@@ -39,6 +40,7 @@ const innerOf = (name: string, schema: Schema, row: Row | undefined): Struct | u
 /** `reference` is the name of a published schema. */
 export const structOf = (reference: string): Struct => {
   const type = typeOf(reference)
+  const kind = type.replace(/Template(?:Spec)?$/, "")
   const own = Object.entries(propertiesOf(reference)).filter(
     ([name]) => !hasMetadata(reference) || !outsideSpec.has(name)
   )
@@ -48,6 +50,7 @@ export const structOf = (reference: string): Struct => {
       const row = fields[type]?.[name]
       return { name, schema, row, inner: innerOf(name, schema, row) }
     }),
-    annotations: annotations[type.replace(/Template(?:Spec)?$/, "")] ?? {}
+    annotations: annotations[kind] ?? {},
+    labels: labels[kind] ?? {}
   }
 }

@@ -7,6 +7,7 @@ const claimOf = (exactly = {}, rest = {}) => {
   const requests = [{ name: "gpu", exactly: { deviceClassName: "gpu", ...exactly } }]
   return defaultClaim({ metadata: {}, spec: { devices: { requests, ...rest } }, status: {} })
 }
+const opaque = { driver: "a.b", parameters: {} }
 const selecting = (expression) => claimOf({ selectors: [{ cel: { expression } }] })
 
 it.each([
@@ -17,7 +18,13 @@ it.each([
   ["count", claimOf({ count: -1 })],
   ["count", claimOf({ count: 1, allocationMode: "All" })],
   ["matchAttribute", claimOf({}, { constraints: [{ matchAttribute: "bus" }] })],
-  ["requests[0]", claimOf({}, { constraints: [{ matchAttribute: "a.b/bus", requests: ["nic"] }] })]
+  ["requests[0]", claimOf({}, { constraints: [{ matchAttribute: "a.b/bus", requests: ["nic"] }] })],
+  ["requests[1]", claimOf({}, { constraints: [{ matchAttribute: "a.b/bus", requests: ["gpu", "gpu"] }] })],
+  ["matchAttribute", claimOf({}, { constraints: [{ matchAttribute: "a.b/pci-bus" }] })],
+  ["", claimOf({}, { config: [{ requests: ["gpu"], opaque }] })],
+  ["requests[0]", claimOf({}, { config: [{ requests: ["nic"], opaque }] })],
+  ["opaque", claimOf({}, { config: [{}] })],
+  ["parameters", claimOf({}, { config: [{ opaque: { ...opaque, parameters: [1] } }] })]
 ])("new claim %# has the invalid fields '%s'", (fields, claim) => {
   expect(fieldsOf(validateClaim(claim))).toBe(fields)
 })
@@ -40,6 +47,8 @@ it.each([
   ["", {}],
   ["spec", { allNodes: true }],
   ["devices[1]", { devices: [{ name: "d0" }, { name: "d0" }] }],
+  ["attributes[pci-bus]", { devices: [{ name: "d0", attributes: { "pci-bus": { int: 1 } } }] }],
+  ["string", { devices: [{ name: "d0", attributes: { model: { string: "a".repeat(65) } } }] }],
   ["version", { devices: [{ name: "d0", attributes: { firmware: { version: "1.2" } } }] }]
 ])("slice %# has the invalid fields '%s'", (fields, rest) => {
   const spec = { driver: "a.b", nodeName: "a", pool: { name: "a", generation: 0, resourceSliceCount: 1 }, ...rest }

@@ -31,8 +31,8 @@ describe("the table of fields", () => {
 
   it("has no row that the schemas lack", () => {
     const names = new Set(published.map(({ name }) => name))
-    const isKnown = ({ isAnnotation, name, type }) =>
-      isAnnotation ? kinds.some(({ kind }) => kind === type) : names.has(`${type}.${name}`)
+    const isKnown = ({ isAnnotation, isLabel, name, type }) =>
+      isAnnotation || isLabel ? kinds.some(({ kind }) => kind === type) : names.has(`${type}.${name}`)
     expect(allRows.filter((row) => !isKnown(row))).toEqual([])
   })
 
@@ -55,6 +55,18 @@ describe("a field that can decide whether a pod runs", () => {
   const container = (fields) => ({ containers: [{ ...main, ...fields }] })
   const sysctl = (name) => ({ securityContext: { sysctls: [{ name, value: "1" }] } })
   const volumeMounts = [{ name: "logs", mountPath: "/logs", subPathExpr: "$(POD)" }]
+  const withSubPath = (value) =>
+    container({
+      volumeMounts,
+      env: [
+        { name: "UP", value: ".." },
+        { name: "POD", value }
+      ]
+    })
+  const limitOf = (containerName) => ({ resourceFieldRef: { containerName, resource: "limits.cpu" } })
+  const inEnv = (name) => container({ env: [{ name: "CPU", valueFrom: limitOf(name) }] })
+  const inVolume = (name) => ({ downwardAPI: { items: [limitOf(name)] } })
+  const projecting = (name) => ({ volumes: [{ projected: { sources: [inVolume(name)] } }] })
 
   it.each([
     ["schedulerName", { schedulerName: "volcano" }, { schedulerName: "" }],
@@ -75,10 +87,28 @@ describe("a field that can decide whether a pod runs", () => {
       "containers[0].volumeMounts",
       container({ volumeMounts }),
       container({ volumeMounts, env: [{ name: "POD", value: "a" }] })
-    ]
+    ],
+    ["containers[0].volumeMounts", withSubPath("/data"), withSubPath("data/a")],
+    ["containers[0].volumeMounts", withSubPath("a/$(UP)"), withSubPath("a$(UP)")],
+    ["containers[0].env[0].valueFrom.resourceFieldRef", inEnv("other"), inEnv("main")],
+    ["volumes[0].downwardAPI", { volumes: [inVolume("other")] }, { volumes: [inVolume("main")] }],
+    ["volumes[0].projected.sources[0].downwardAPI", projecting("other"), projecting("main")]
   ])("is found in %s, and not in its nearest ordinary value", (field, unmodelled, ordinary) => {
     expect(deciding(pod(unmodelled))).toEqual([`spec.${field}`])
     expect(deciding(pod(ordinary))).toEqual([])
+  })
+
+  it("is found in a label, mount options and a driver's modes, only where a kubelet refuses them", () => {
+    const labelled = (system) => ({ ...pod({}), metadata: { labels: { "kubernetes.io/os": system } } })
+    const volume = (source) => ({ kind: "PersistentVolume", spec: { mountOptions: ["noatime"], ...source } })
+    const driver = (...volumeLifecycleModes) => ({ kind: "CSIDriver", spec: { volumeLifecycleModes } })
+    expect([labelled("windows"), volume({ hostPath: { path: "/a" } }), driver("Ephemeral")].flatMap(deciding)).toEqual([
+      "metadata.labels[kubernetes.io/os]",
+      "spec.mountOptions",
+      "spec.volumeLifecycleModes"
+    ])
+    const ordinary = [labelled("linux"), volume({ local: { path: "/a" } }), driver("Ephemeral", "Persistent")]
+    expect(ordinary.flatMap(deciding)).toEqual([])
   })
 
   it("is found in nested templates and their annotations", () => {

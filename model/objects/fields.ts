@@ -4,7 +4,7 @@
  * Rows belong to a type, so those of PodSpec apply in every template. A row covers the fields below it, unless it is
  * modelled and their type has rows too. The column for `model-check -f` is in model/internal/searched-fields.ts.
  */
-import { annotations } from "#model/objects/fields/annotations.ts"
+import { annotations, labels } from "#model/objects/fields/annotations.ts"
 import { clusterFields } from "#model/objects/fields/cluster.ts"
 import { containerFields } from "#model/objects/fields/container.ts"
 import { deviceFields } from "#model/objects/fields/devices.ts"
@@ -25,10 +25,11 @@ export const fields: Table = {
 }
 
 export interface NamedRow extends Row {
-  /** The type that has the field, or the kind that has the annotation. */
+  /** The type that has the field, or the kind that has the annotation or the label. */
   readonly type: string
   readonly name: string
   readonly isAnnotation: boolean
+  readonly isLabel?: boolean
 }
 
 const rowsOf = (table: Table, isAnnotation: boolean): ReadonlyArray<NamedRow> =>
@@ -36,4 +37,8 @@ const rowsOf = (table: Table, isAnnotation: boolean): ReadonlyArray<NamedRow> =>
     Object.entries(rows).map(([name, row]) => ({ type, name, isAnnotation, ...row }))
   )
 
-export const allRows: ReadonlyArray<NamedRow> = [...rowsOf(fields, false), ...rowsOf(annotations, true)]
+export const allRows: ReadonlyArray<NamedRow> = [
+  ...rowsOf(fields, false),
+  ...rowsOf(annotations, true),
+  ...rowsOf(labels, false).map((row) => ({ ...row, isLabel: true }))
+]

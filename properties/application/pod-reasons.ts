@@ -5,6 +5,7 @@ import { isReady } from "#model/objects/pod/phase.ts"
 import { problemWith, volumeReferences } from "#model/objects/pod/references.ts"
 import { type ApplicationState, restartsOf } from "#properties/application/state.ts"
 import { claimNameOf } from "#model/objects/volume-constants.ts"
+import { isRejectionReason } from "#model/kubelet/admission/reasons.ts"
 
 /** `field` is the part of the pod spec that the reason concerns, if one is evident. */
 export interface Reason {
@@ -14,17 +15,21 @@ export interface Reason {
 
 const fieldsOfMessages: ReadonlyArray<readonly [RegExp, ...fields: Array<string>]> = [
   [/topology spread/, "topologySpreadConstraints"], [/anti-affinity/, "affinity.podAntiAffinity"],
-  [/pod affinity/, "affinity.podAffinity"], [/Insufficient/, "containers[0].resources"],
+  [/pod affinity/, "affinity.podAffinity"], [/Insufficient|enough resource/, "containers[0].resources"],
   [/allocate all claims|device class|resourceclaim|CEL/, "resourceClaims"],
   [/free ports/, "containers[0].ports"], [/[vV]olume/, "volumes"], [/affinity\/selector/, "nodeSelector"]
 ]
 
+const fieldFor = (message: string, spec: Pod["spec"]): string | undefined => {
+  const field = fieldsOfMessages.find(([pattern]) => pattern.test(message))?.[1]
+  if (field === "nodeSelector" && spec.nodeSelector === undefined) return "affinity"
+  return field === "containers[0].resources" && spec.resources?.requests !== undefined ? "resources" : field
+}
+
 const unscheduled = ({ spec, status }: Pod): Reason => {
   const { message } = status.conditions?.find(({ type }) => type === "PodScheduled") ?? {}
   if (message === undefined) return { text: "is not scheduled" }
-  const field = fieldsOfMessages.find(([pattern]) => pattern.test(message))?.[1]
-  return { text: `is not scheduled: ${message}`,
-    field: field === "nodeSelector" && spec.nodeSelector === undefined ? "affinity" : field }
+  return { text: `is not scheduled: ${message}`, field: fieldFor(message, spec) }
 }
 
 /** The pod's status does not show that it waits for a ResourceClaim, so this looks at the objects themselves. */
@@ -81,6 +86,10 @@ const restarting = (pod: Pod, { lastState, name, restartCount }: ContainerStatus
 export const reasonOf = (pod: Pod, state: ApplicationState): Reason => {
   const { metadata, spec, status } = pod
   if (spec.nodeName === undefined) return withoutDevices(pod, state) ?? unscheduled(pod)
+  if (isRejectionReason(status.reason ?? "") && status.containerStatuses === undefined) {
+    const text = `was rejected by the kubelet of ${spec.nodeName}: ${status.reason}: ${status.message}`
+    return { text, field: fieldFor(status.message ?? "", spec) }
+  }
   if (state.isLost(spec.nodeName)) {
     const terminating = metadata.deletionTimestamp === undefined ? "" : "terminating "
     return { text: `is ${terminating}on the lost node ${spec.nodeName}` }

@@ -12,6 +12,7 @@ import type { Violation } from "#properties/framework/property.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import { isPortOf } from "#properties/application/requests/routes.ts"
 import { absentReference, type Cause, refusingObject } from "#properties/application/causes.ts"
+import { isRejectionReason } from "#model/kubelet/admission/reasons.ts"
 
 export interface Problem extends Cause {
   /** The object of a manifest that it concerns: "Deployment shop/web". */
@@ -63,7 +64,15 @@ const checkedPods = ({ state }: Now): ReadonlyArray<Pod> => state.all("pods").fi
 export const unscheduledPods = (now: Now): Findings =>
   checkedPods(now).map((pod) => pod.spec.nodeName === undefined ? podProblem(pod, now.state) : undefined)
 
-export const unreadyPods = (now: Now): Findings => checkedPods(now)
+/** No controller replaces these pods. A node's pressure or shutdown is no mistake of the manifest. */
+const rejectedPods = ({ state }: Now): ReadonlyArray<Pod> => state.all("pods").filter(({ metadata, status }) =>
+  metadata.ownerReferences === undefined && status.containerStatuses === undefined
+  && isRejectionReason(status.reason ?? "") && status.reason !== "Evicted" && status.reason !== "NodeShutdown")
+
+export const unreadyPods = (now: Now): Findings =>
+  [...rejectedPods(now).map((pod) => podProblem(pod, now.state)), ...unreadyActivePods(now)]
+
+const unreadyActivePods = (now: Now): Findings => checkedPods(now)
   .filter(({ metadata, spec, status }) => spec.nodeName !== undefined && (spec.restartPolicy === "Always"
     || (status.phase === "Pending" && metadata.ownerReferences === undefined)))
   .map((pod) => now.at_ms - (now.state.readySince_ms(pod) ?? Infinity) >= stable_ms(pod, now.state.programs)

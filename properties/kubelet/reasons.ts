@@ -11,13 +11,20 @@ import { ofPostedPods } from "#properties/kubelet/facts.ts"
 import { type Property, withTraits } from "#properties/framework/property.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
 import type { History } from "#properties/framework/history.ts"
+import type { FixedRejectionReason } from "#model/kubelet/admission/reasons.ts"
 
 const shutdown = "Pod was terminated in response to imminent node shutdown."
 const preempted = "Pod was preempted by Kubelet to accommodate a critical pod."
 const rejected = "Pod was rejected: "
-const unrecoverable = "Unexpected error while attempting to recover from admission failure: preemption: "
 const shortfall = /^Node didn't have enough resource: (\S+), requested: (\d+), used: (\d+), capacity: (\d+)$/
-const underPressure = /^The node had condition: \[((Memory|Disk|PID)Pressure ?)+(?<! )\]\. $/
+const rejectionMessages: Readonly<Record<FixedRejectionReason, RegExp>> = {
+  Evicted: /^The node had condition: \[((Memory|Disk|PID)Pressure ?)+(?<! )\]\. $/,
+  NodeAffinity: /^Predicate NodeAffinity failed: node\(s\) didn't match Pod's node affinity\/selector$/,
+  NodePorts: /^Predicate NodePorts failed: node\(s\) /,
+  NodeShutdown: /^Pod was rejected as the node is shutting down\.$/,
+  TaintToleration: /^Predicate TaintToleration failed: node\(s\) /,
+  UnexpectedAdmissionError: /^Unexpected error while attempting to recover from admission failure: preemption: /
+}
 const lowOnResource = /^The node was low on resource: (memory|ephemeral-storage|pids)\. (Threshold quantity: .*)?$/
 
 /** True if the message fits the reason. `wasAdmitted`: the pod had been admitted. */
@@ -28,22 +35,17 @@ const isExplained = (pod: Pod, reason: string, message: string, wasAdmitted: boo
     const [requested = 0, used = 0, capacity = 0] = numbers.map(Number)
     return reason === `OutOf${resource}` && requested === requestsOf(pod.spec)[resource] && requested + used > capacity
   }
+  if (Object.hasOwn(rejectionMessages, reason)
+    && rejectionMessages[reason as FixedRejectionReason].test(rejectionMessage)) return true
   switch (reason) {
-    case "NodeAffinity":
-      return rejectionMessage === "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector"
-    case "NodePorts":
-    case "TaintToleration": return rejectionMessage.startsWith(`Predicate ${reason} failed: node(s) `)
-    case "NodeShutdown": return rejectionMessage === "Pod was rejected as the node is shutting down."
-    case "UnexpectedAdmissionError": return rejectionMessage.startsWith(unrecoverable)
     case "DeadlineExceeded":
       return pod.spec.activeDeadlineSeconds !== undefined
         && message === "Pod was active on the node longer than the specified deadline"
     case "Terminated": return message === shutdown
     case "Preempting": return message === "Preempted in order to admit critical pod"
     case "Evicted":
-      return underPressure.test(rejectionMessage)
-        || (wasAdmitted && (lowOnResource.test(message) || pod.spec.volumes?.some(({ emptyDir, name }) =>
-        message === `Usage of EmptyDir volume "${name}" exceeds the limit "${emptyDir?.sizeLimit}". `) === true))
+      return wasAdmitted && (lowOnResource.test(message) || pod.spec.volumes?.some(({ emptyDir, name }) =>
+        message === `Usage of EmptyDir volume "${name}" exceeds the limit "${emptyDir?.sizeLimit}". `) === true)
     default: return false
   }
 }

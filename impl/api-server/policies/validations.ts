@@ -2,7 +2,7 @@
  * Evaluates the validations of a ValidatingAdmissionPolicy.
  *
  * Source: apiserver admission/plugin/policy/validating/validator.go, v1.36.
- * Deviates: The action Audit and the auditAnnotations of a ValidatingAdmissionPolicy have no effect.
+ * Deviates: The action Audit and the auditAnnotations of a ValidatingAdmissionPolicy write no audit log.
  */
 import { Expressions, type Inputs } from "#impl/api-server/cel/admission.ts"
 import { asMessage } from "#impl/api-server/cel/attempt.ts"
@@ -11,6 +11,8 @@ import type { AdmissionPolicy } from "#model/objects/admission-policy.ts"
 export interface Failure {
   readonly message: string
   readonly reason?: string | undefined
+  /** True if the failure denies the request, whatever the actions of the binding are. */
+  readonly denies?: boolean
 }
 
 export const failuresOf = ({ spec }: AdmissionPolicy, inputs: Inputs): ReadonlyArray<Failure> => {
@@ -19,11 +21,16 @@ export const failuresOf = ({ spec }: AdmissionPolicy, inputs: Inputs): ReadonlyA
   if (matches instanceof Error) return unlessIgnored(matches)
   if (!matches) return []
   const evaluate = Expressions.of(spec).evaluator(inputs)
-  return (spec.validations ?? []).flatMap(({ expression, message, messageExpression, reason }) => {
+  const ofValidations = (spec.validations ?? []).flatMap(({ expression, message, messageExpression, reason }) => {
     const result = evaluate(expression)
     if (result === true) return []
     if (result instanceof Error) return unlessIgnored(result)
     const computed = asMessage(messageExpression && evaluate(messageExpression))
     return [{ reason, message: computed ?? (message?.trim() || `failed expression: ${expression.trim()}`) }]
   })
+  const ofAnnotations = (spec.auditAnnotations ?? []).flatMap(({ valueExpression }) => {
+    const result = evaluate(valueExpression)
+    return result instanceof Error ? unlessIgnored(result) : []
+  })
+  return [...ofValidations, ...ofAnnotations.map(({ message }) => ({ message, denies: true }))]
 }

@@ -8,6 +8,7 @@ import {
   validateClaim,
   validateClaimTemplate
 } from "#model/objects/devices/claims.ts"
+import { validateConfigurations } from "#model/objects/devices/configuration.ts"
 import { validateSelectors } from "#model/objects/devices/selectors.ts"
 import { validateSlice } from "#model/objects/devices/slices.ts"
 import type { Rules } from "#model/objects/stored.ts"
@@ -17,7 +18,10 @@ const strategyOf = <R extends Resource>(resource: R, rules: Rules<Objects[R]>): 
 
 export const deviceStrategies = {
   deviceclasses: strategyOf("deviceclasses", {
-    validate: ({ spec }) => validateSelectors(spec.selectors, "spec.selectors")
+    validate: ({ spec }) => [
+      ...validateSelectors(spec.selectors, "spec.selectors"),
+      ...validateConfigurations(spec.config, "spec.config")
+    ]
   }),
   resourceclaims: strategyOf("resourceclaims", { defaulted: defaultClaim, validate: validateClaim }),
   resourceclaimtemplates: strategyOf("resourceclaimtemplates", {

@@ -24,6 +24,7 @@ interface Request {
   readonly name: string
   readonly deviceClass: DeviceClass
   readonly count: number
+  readonly takesAll: boolean
   /** By the index of a device: the result of the selectors. An error counts only if the search reaches the device. */
   readonly matches: ReadonlyArray<boolean | string>
   /** The indexes of its devices so far, in ascending order. */
@@ -53,7 +54,7 @@ const requestsOf = (
     const matches = devices.map(({ device, driver }) => evaluateSelectors(selectors, driver, device))
     const count = (takesAll ? matches.filter((result) => isMatch(claim, result)).length : exactly.count) || 1
     total += count
-    requests.push({ claim, name, deviceClass, count, matches, chosen: [] })
+    requests.push({ claim, name, deviceClass, count, takesAll, matches, chosen: [] })
   }
   if (total > allocatedDevices_max) {
     throw new AllocationError(`claim ${keyOf(claim)}: ${total} devices exceed the limit of ${allocatedDevices_max}`)
@@ -85,6 +86,7 @@ class Search {
   run(): boolean {
     const request = this.#requests.find(({ chosen, count }) => chosen.length < count)
     if (request === undefined) return true
+    if (request.takesAll) return this.#takeNext(request)
     const { chosen, claim, matches } = request
     const tried = new Set<string>()
     for (let index = (chosen.at(-1) ?? -1) + 1; index < this.#devices.length; index++) {
@@ -97,6 +99,26 @@ class Search {
       this.#isFree[index] = true
       chosen.pop()
     }
+    return false
+  }
+
+  /** A request for all devices has no choice, so a constraint that excludes one of them is an error. */
+  #takeNext({ chosen, claim, matches, name }: Request): boolean {
+    const index = matches.indexOf(true, (chosen.at(-1) ?? -1) + 1)
+    if (this.#isFree[index] !== true) return false
+    chosen.push(index)
+    this.#isFree[index] = false
+    if (!this.#meetsConstraints(claim)) {
+      const { device, driver, pool } = this.#devices[index]!
+      const id = deviceId({ driver, pool, device: device.name })
+      throw new AllocationError(
+        `claim ${keyOf(claim)}, request ${name}: cannot add device ${id} ` +
+          "because a claim constraint would not be satisfied"
+      )
+    }
+    if (this.run()) return true
+    this.#isFree[index] = true
+    chosen.pop()
     return false
   }
 
@@ -143,7 +165,13 @@ export const allocate = (
   node: string,
   offer: NodeDevices = { devices: [] }
 ): ReadonlyMap<string, Allocation> | undefined => {
-  const requests = demand.claims.flatMap((claim) => requestsOf(claim, demand, offer))
+  // A claim that is listed twice needs its devices twice, and gets those of its first entry.
+  const claims = demand.claims.map((claim) => ({ ...claim }))
+  const requests = claims.flatMap((claim) => requestsOf(claim, demand, offer))
   if (!new Search(requests, offer.devices, demand).run()) return undefined
-  return new Map(demand.claims.map((claim) => [claim.metadata.uid, allocationOf(claim, requests, node, offer)]))
+  return new Map(
+    claims
+      .filter((claim, index) => claims.findIndex(({ metadata }) => metadata === claim.metadata) === index)
+      .map((claim) => [claim.metadata.uid, allocationOf(claim, requests, node, offer)])
+  )
 }

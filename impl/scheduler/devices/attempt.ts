@@ -39,8 +39,9 @@ export class DeviceAttempt {
     const found = devices.claimsOf(pod)
     this.devices = devices
     this.pod = pod
-    this.claims = typeof found === "string" ? [] : found
-    const pending = this.claims.filter(({ status }) => status.allocation === undefined)
+    const ofEntries = typeof found === "string" ? [] : found
+    this.claims = [...new Set(ofEntries)]
+    const pending = ofEntries.filter(({ status }) => status.allocation === undefined)
     this.rejection =
       typeof found === "string" ? found : pending.map((claim) => obstacleTo(devices, claim)).find(Boolean)
     this.#demand = { claims: pending, classOf: devices.classOf, allocated: devices.allocated() }

@@ -11,6 +11,7 @@
  */
 import { decisionChart } from "#model/decision-chart.ts"
 import type { Rule } from "#model/described.ts"
+import type { FixedRejectionReason } from "#model/kubelet/admission/reasons.ts"
 import { maxPods } from "#model/limits/kubelet.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
@@ -67,20 +68,21 @@ const isBarredByTaint = ({ node, pod }: View): boolean =>
 const selectsNodes = ({ spec }: Pod): boolean =>
   spec.nodeSelector !== undefined || spec.affinity?.nodeAffinity !== undefined
 
-/** Every reason for which the kubelet may reject the pod. */
-const reasonsFor = (view: View): ReadonlyArray<string> => {
-  const { isShuttingDown, node, others, pod } = view
-  const isBeyondPreemption = shortfalls(view, others.filter(isCritical)).length > 0
-  return [
-    ...(isBarredByPressure(view) ? ["Evicted"] : []),
-    ...(isCritical(pod) ? [] : shortfalls(view).map((resource) => `OutOf${resource}`)),
-    ...(isCritical(pod) && isBeyondPreemption ? ["UnexpectedAdmissionError"] : []),
-    ...((node === undefined ? selectsNodes(pod) : !selectsNode(pod, node)) ? ["NodeAffinity"] : []),
-    ...(others.some((other) => collide(pod, other)) ? ["NodePorts"] : []),
-    ...(isBarredByTaint(view) ? ["TaintToleration"] : []),
-    ...(isShuttingDown ? ["NodeShutdown"] : [])
-  ]
+const isTrueOf: Readonly<Record<FixedRejectionReason, (view: View) => boolean>> = {
+  Evicted: isBarredByPressure,
+  UnexpectedAdmissionError: (view) =>
+    isCritical(view.pod) && shortfalls(view, view.others.filter(isCritical)).length > 0,
+  NodeAffinity: ({ node, pod }) => (node === undefined ? selectsNodes(pod) : !selectsNode(pod, node)),
+  NodePorts: ({ others, pod }) => others.some((other) => collide(pod, other)),
+  TaintToleration: isBarredByTaint,
+  NodeShutdown: ({ isShuttingDown }) => isShuttingDown
 }
+
+/** Every reason for which the kubelet may reject the pod. */
+const reasonsFor = (view: View): ReadonlyArray<string> => [
+  ...(isCritical(view.pod) ? [] : shortfalls(view).map((resource) => `OutOf${resource}`)),
+  ...Object.entries(isTrueOf).flatMap(([reason, isTrue]) => (isTrue(view) ? [reason] : []))
+]
 
 const admitsFittingPod: Rule<View, unknown> = {
   fitsResources: {

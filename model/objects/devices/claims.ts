@@ -2,17 +2,17 @@
  * The defaults and validation of ResourceClaims and their templates.
  *
  * Source: pkg/apis/resource/v1/defaults.go, pkg/apis/resource/validation/validation.go, v1.36.
- * Deviates: Of a ResourceClaim, the API server does not validate `config`, `tolerations`, `capacity` and
- * `status.devices`, and does not restrict `adminAccess` to labelled namespaces.
+ * Deviates: Of a ResourceClaim, the API server does not validate `tolerations`, `capacity` and `status.devices`.
  */
-import { claimItems_max, consumers_max } from "#model/limits/devices.ts"
-import { type Causes, oneOf, tooMany } from "#model/objects/causes.ts"
+import { claimItems_max, consumers_max, subRequests_max } from "#model/limits/devices.ts"
+import { type Causes, forbidden, oneOf } from "#model/objects/causes.ts"
 import {
   consumersOf,
   type DeviceRequest,
   type ResourceClaim,
   type ResourceClaimTemplate
 } from "#model/objects/devices.ts"
+import { atMost, validateConfigurations, validateQualifiedName } from "#model/objects/devices/configuration.ts"
 import { validateSelectors } from "#model/objects/devices/selectors.ts"
 import {
   duplicateIf,
@@ -55,9 +55,6 @@ export const defaultClaimTemplate = (template: ResourceClaimTemplate): ResourceC
   spec: { ...template.spec, spec: defaultSpec(template.spec.spec) }
 })
 
-const atMost = (most: number, list: ReadonlyArray<unknown>, field: string): Causes =>
-  list.length > most ? [tooMany(field, list.length, most)] : []
-
 const validateExact = ({ allocationMode, count = 0, deviceClassName, selectors }: Exact, field: string): Causes => [
   ...requiredText(`${field}.deviceClassName`, deviceClassName, dnsSubdomain),
   ...validateSelectors(selectors, `${field}.selectors`),
@@ -79,7 +76,12 @@ const validateRequest = ({ exactly, firstAvailable = [], name }: DeviceRequest, 
     ...requiredIf(forms === 0, field, oneForm),
     ...invalidIf(forms > 1, field, null, `${oneForm}, but multiple fields are set`),
     ...ifPresent(exactly, `${field}.exactly`, validateExact),
-    ...eachItem(firstAvailable, `${field}.firstAvailable`, validateExact)
+    ...atMost(subRequests_max, firstAvailable, `${field}.firstAvailable`),
+    ...eachItem(firstAvailable, `${field}.firstAvailable`, (alternative, at, index) => [
+      ...requiredText(`${at}.name`, alternative.name, dnsLabel),
+      ...validateExact(alternative, at),
+      ...duplicateIf(isRepeated(firstAvailable, index, "name"), at, alternative.name)
+    ])
   ]
 }
 
@@ -90,13 +92,18 @@ const validateRequestName = ({ devices }: Spec, given: string, field: string): C
   return invalidIf(devices?.requests?.some(isNamed) !== true, field, given, detail)
 }
 
-const validateAttributeName = (name: string, field: string): Causes =>
-  invalidIf(
-    !/^[^/]+\/[^/]+$/.test(name),
-    field,
-    name,
-    "a fully qualified name must be a domain and a name separated by a slash"
-  )
+const validateRequestNames = (spec: Spec, names: ReadonlyArray<string> | undefined, field: string): Causes => [
+  ...atMost(claimItems_max, names ?? [], field),
+  ...eachItem(names, field, (name, at, index) => [
+    ...validateRequestName(spec, name, at),
+    ...duplicateIf(names!.indexOf(name) < index, at, name)
+  ])
+]
+
+const validateAttributeName = (name: string, field: string): Causes => {
+  const detail = "a fully qualified name must be a domain and a name separated by a slash"
+  return [...validateQualifiedName(name, field), ...invalidIf(!name.includes("/"), field, name, detail)]
+}
 
 const validateSpec = (spec: Spec, field: string): Causes => {
   const requests = spec.devices?.requests ?? []
@@ -109,14 +116,19 @@ const validateSpec = (spec: Spec, field: string): Causes => {
     ]),
     ...atMost(claimItems_max, constraints, `${field}.devices.constraints`),
     ...eachItem(constraints, `${field}.devices.constraints`, (constraint, at) => [
-      ...eachItem(constraint.requests, `${at}.requests`, (name, place) => validateRequestName(spec, name, place)),
+      ...validateRequestNames(spec, constraint.requests, `${at}.requests`),
       ...ifPresent(constraint.matchAttribute, `${at}.matchAttribute`, validateAttributeName),
+      ...ifPresent(constraint.distinctAttribute, `${at}.distinctAttribute`, validateAttributeName),
       ...requiredIf(
         (constraint.matchAttribute ?? constraint.distinctAttribute) === undefined,
         at,
         'exactly one of "matchAttribute" or "distinctAttribute" is required'
       )
-    ])
+    ]),
+    ...validateConfigurations(spec.devices?.config, `${field}.devices.config`),
+    ...eachItem(spec.devices?.config, `${field}.devices.config`, (configuration, at) =>
+      validateRequestNames(spec, configuration.requests, `${at}.requests`)
+    )
   ]
 }
 
@@ -167,9 +179,21 @@ export const validateClaim = (claim: ResourceClaim, existing?: ResourceClaim): C
 
 export const validateClaimTemplate = ({ spec }: ResourceClaimTemplate, existing?: ResourceClaimTemplate): Causes => {
   if (existing !== undefined) return unchanged("spec", spec, existing.spec)
+  const { annotations = {}, labels = {}, ...others } = spec.metadata ?? {}
   return [
-    ...validateLabels(spec.metadata?.labels ?? {}, "spec.metadata.labels"),
-    ...validateAnnotations(spec.metadata?.annotations ?? {}, "spec.metadata.annotations"),
+    ...validateLabels(labels, "spec.metadata.labels"),
+    ...validateAnnotations(annotations, "spec.metadata.annotations"),
+    ...Object.keys(others).map((key) => forbidden(`spec.metadata.${key}`, "cannot be set")),
     ...validateSpec(spec.spec, "spec.spec")
   ]
+}
+
+export const adminAccessLabel = "resource.kubernetes.io/admin-access"
+
+/** The causes for which a namespace without `adminAccessLabel` refuses a new claim or template. */
+export const adminAccessCauses = (object: Pick<ResourceClaim | ResourceClaimTemplate, "spec">): Causes => {
+  const { devices } = "spec" in object.spec ? object.spec.spec : object.spec
+  const index = devices?.requests?.findIndex(({ exactly }) => exactly?.adminAccess) ?? -1
+  const detail = `admin access to devices requires the \`${adminAccessLabel}: true\` label on the containing namespace`
+  return forbiddenIf(index >= 0, `spec.devices.requests[${index}].adminAccess`, detail)
 }

@@ -2,12 +2,14 @@
  * The validation of ResourceSlices.
  *
  * Source: pkg/apis/resource/validation/validation.go, v1.36.
- * Deviates: Of a ResourceSlice's devices, the API server validates only the names and the values of the attributes.
+ * Deviates: Of a ResourceSlice's devices, the API server validates only the attributes, and the names of the devices
+ * and of their capacities.
  */
-import { sliceDevices_max } from "#model/limits/devices.ts"
-import { type Causes, tooMany } from "#model/objects/causes.ts"
+import { attributeValue_max, deviceAttributes_max, sliceDevices_max } from "#model/limits/devices.ts"
+import { type Causes, tooLong, tooMany } from "#model/objects/causes.ts"
 import { parseSemver } from "#model/objects/cel/semvers.ts"
-import type { ResourceSlice } from "#model/objects/devices.ts"
+import type { Device, ResourceSlice } from "#model/objects/devices.ts"
+import { validateQualifiedName } from "#model/objects/devices/configuration.ts"
 import type { Attribute } from "#model/objects/devices/selectors.ts"
 import {
   duplicateIf,
@@ -29,6 +31,9 @@ type Spec = ResourceSlice["spec"]
 const validateAttribute = (attribute: Attribute, field: string): Causes => {
   const { version } = attribute
   return [
+    ...(["string", "version"] as const)
+      .filter((type) => (attribute[type]?.length ?? 0) > attributeValue_max)
+      .map((type) => tooLong(`${field}.${type}`, attributeValue_max)),
     ...invalidIf(Object.keys(attribute).length !== 1, field, attribute, "exactly one value must be specified"),
     ...invalidIf(
       version !== undefined && parseSemver(version) === undefined,
@@ -39,12 +44,25 @@ const validateAttribute = (attribute: Attribute, field: string): Causes => {
   ]
 }
 
+const validateDevice = ({ attributes = {}, capacity = {}, name }: Device, field: string): Causes => {
+  const count = Object.keys(attributes).length + Object.keys(capacity).length
+  const detail = `the total number of attributes and capacities must not exceed ${deviceAttributes_max}`
+  return [
+    ...requiredText(`${field}.name`, name, dnsLabel),
+    ...invalidIf(count > deviceAttributes_max, field, count, detail),
+    ...Object.entries(attributes).flatMap(([key, value]) => [
+      ...validateQualifiedName(key, `${field}.attributes[${key}]`),
+      ...validateAttribute(value, `${field}.attributes[${key}]`)
+    ]),
+    ...Object.keys(capacity).flatMap((key) => validateQualifiedName(key, `${field}.capacity[${key}]`))
+  ]
+}
+
 const validateDevices = ({ devices = [] }: Spec): Causes => {
   if (devices.length > sliceDevices_max) return [tooMany("spec.devices", devices.length, sliceDevices_max)]
-  return eachItem(devices, "spec.devices", ({ attributes = {}, name }, at, index) => [
-    ...requiredText(`${at}.name`, name, dnsLabel),
-    ...duplicateIf(isRepeated(devices, index, "name"), at, name),
-    ...Object.entries(attributes).flatMap(([key, value]) => validateAttribute(value, `${at}.attributes[${key}]`))
+  return eachItem(devices, "spec.devices", (device, at, index) => [
+    ...validateDevice(device, at),
+    ...duplicateIf(isRepeated(devices, index, "name"), at, device.name)
   ])
 }
 

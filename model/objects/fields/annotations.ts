@@ -4,7 +4,7 @@
  * plugin/pkg/admission, v1.36.
  */
 import { sourceRanges, topologyRouting } from "#model/objects/fields/network.ts"
-import { localProfile } from "#model/objects/fields/pod.ts"
+import { localProfile, otherSystemLabel } from "#model/objects/fields/pod.ts"
 import {
   each,
   except,
@@ -16,6 +16,7 @@ import {
   onlyInforms,
   type Table
 } from "#model/objects/fields/row.ts"
+import { hostPathOptions } from "#model/objects/fields/storage.ts"
 import { scaledResources } from "#model/objects/fields/workloads.ts"
 
 const betaClass: Gap = {
@@ -62,6 +63,13 @@ const truncation: Gap = {
   unspecifiedFor: ["endpoint-slice"]
 }
 
+const autoscalerHints: Gap = {
+  decides: "cleanup",
+  says: "The cluster autoscaler ignores its annotations, such as safe-to-evict and scale-down-disabled",
+  unspecifiedFor: ["node-group"],
+  changes: ["nodes"]
+}
+
 const apiServer = modelled("api-server")
 const binder = modelled("persistent-volume")
 const onlyForDriver = noEffect("The annotation changes only calls to the storage driver, which are assumed to succeed")
@@ -88,6 +96,7 @@ export const annotations: Table = {
       ...localProfile,
       when: (profile: string) => profile.startsWith("localhost/")
     }),
+    "cluster-autoscaler.kubernetes.io/": notModelled(autoscalerHints),
     "controller.kubernetes.io/pod-deletion-cost": modelled("replica-set")
   },
   Deployment: {
@@ -125,6 +134,7 @@ export const annotations: Table = {
   IngressClass: { "ingressclass.kubernetes.io/is-default-class": apiServer },
   Node: {
     "alpha.kubernetes.io/provided-node-ip": noEffect("The cloud and the kubelet agree on a node's one address"),
+    "cluster-autoscaler.kubernetes.io/": notModelled(autoscalerHints),
     "csi.volume.kubernetes.io/nodeid": onlyForDriver,
     "node.alpha.kubernetes.io/ttl": noEffect("By default a kubelet watches ConfigMaps and Secrets, and needs no TTL"),
     "scheduler.alpha.kubernetes.io/preferAvoidPods": onlyInforms,
@@ -147,7 +157,7 @@ export const annotations: Table = {
     ...ofVolumesAndClaims,
     ...each("pv.kubernetes.io/provisioned-by volume.alpha.kubernetes.io/pre-resize-capacity", binder),
     "pv.beta.kubernetes.io/gid": onlyForProgram,
-    "volume.beta.kubernetes.io/mount-options": onlyForDriver
+    "volume.beta.kubernetes.io/mount-options": notModelled(hostPathOptions)
   },
   StorageClass: each(
     "storageclass.beta.kubernetes.io/is-default-class storageclass.kubernetes.io/is-default-class",
@@ -156,3 +166,6 @@ export const annotations: Table = {
   ServiceAccount: { "kubernetes.io/enforce-mountable-secrets": notModelled(mountableSecrets) },
   Secret: each("kubernetes.io/service-account.name kubernetes.io/service-account.uid", notModelled(token))
 }
+
+/** The labels by which a kubelet decides on a pod. */
+export const labels: Table = { Pod: { "kubernetes.io/os": notModelled(otherSystemLabel) } }

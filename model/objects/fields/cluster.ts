@@ -57,10 +57,10 @@ export const clusterFields: Table = {
     apiServer
   ),
   MutatingAdmissionPolicyBindingSpec: each("matchResources paramRef policyName", apiServer),
-  ValidatingAdmissionPolicySpec: {
-    ...each("failurePolicy matchConditions matchConstraints paramKind validations variables", apiServer),
-    auditAnnotations: onlyInforms
-  },
+  ValidatingAdmissionPolicySpec: each(
+    "auditAnnotations failurePolicy matchConditions matchConstraints paramKind validations variables",
+    apiServer
+  ),
   ValidatingAdmissionPolicyBindingSpec: each("matchResources paramRef policyName validationActions", apiServer),
   CustomResourceDefinitionSpec: {
     ...each("group names preserveUnknownFields scope versions", apiServer),

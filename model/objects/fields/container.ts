@@ -2,7 +2,7 @@
  * The fields of a container.
  * Source: makeMounts and makeEnvironmentVariables in pkg/kubelet/kubelet_pods.go; pkg/kubelet/lifecycle, v1.36.
  */
-import { runtimeFeature } from "#model/objects/fields/pod.ts"
+import { absentContainer, runtimeFeature } from "#model/objects/fields/pod.ts"
 import {
   assuming,
   each,
@@ -39,17 +39,28 @@ const environmentFile: Gap = {
   when: ({ optional }: { readonly optional?: boolean }) => optional !== true
 }
 
-const hasUndefinedVariable = (text: string, { env }: GivenContainer): boolean =>
-  [...text.matchAll(/\$\(([^)]+)\)/g)].some(
-    ([, variable]) => !env?.some(({ name, value, valueFrom }) => name === variable && (value || valueFrom))
-  )
+type Variables = NonNullable<GivenContainer["env"]>
+
+/** Undefined if a variable has no value. A value from another source is assumed to be a plain name. */
+const expanded = (text: string, env: Variables): string | undefined => {
+  const values = [...text.matchAll(/\$\(([^)]+)\)/g)].map(([, variable]) => {
+    const index = env.findLastIndex(({ name }) => name === variable)
+    const { value, valueFrom } = env[index] ?? {}
+    if (valueFrom) return "name"
+    return value ? (expanded(value, env.slice(0, index)) ?? value) : undefined
+  })
+  return values.includes(undefined) ? undefined : text.replaceAll(/\$\([^)]+\)/g, () => values.shift()!)
+}
+
+const isUsableSubPath = (path: string | undefined): boolean =>
+  path !== undefined && !path.startsWith("/") && !path.split("/").includes("..")
 
 const subPathVariable: Gap = {
   decides: "start",
-  says: "A container starts even if env gives no value to a variable of subPathExpr",
+  says: "A container starts even if subPathExpr has a variable without a value, or gives a path outside the volume",
   unspecifiedFor: ["kubelet"],
-  when: (mounts: NonNullable<GivenContainer["volumeMounts"]>, container: GivenContainer) =>
-    mounts.some(({ subPathExpr }) => hasUndefinedVariable(subPathExpr ?? "", container))
+  when: (mounts: NonNullable<GivenContainer["volumeMounts"]>, { env }: GivenContainer) =>
+    mounts.some(({ subPathExpr }) => !isUsableSubPath(expanded(subPathExpr ?? "", env ?? [])))
 }
 
 type Limits = Readonly<Record<string, string | number | undefined>>
@@ -112,7 +123,8 @@ export const containerFields: Table = {
   EnvVar: each("name value valueFrom", kubelet),
   EnvVarSource: {
     ...each("configMapKeyRef secretKeyRef", kubelet),
-    ...each("fieldRef resourceFieldRef", onlyForProgram),
+    fieldRef: onlyForProgram,
+    resourceFieldRef: notModelled(absentContainer),
     fileKeyRef: notModelled(environmentFile)
   },
   Lifecycle: { ...each("postStart preStop", kubelet), stopSignal: gateIsOff },
@@ -140,11 +152,12 @@ export const containerFields: Table = {
     ...each("runAsNonRoot runAsUser", modelled("api-server", "kubelet"))
   },
   VolumeMount: {
-    ...each("mountPath mountPropagation readOnly subPath subPathExpr", {
+    ...each("mountPath mountPropagation readOnly subPath", {
       ...onlyForProgram,
       note: "The image is assumed to allow the mount, and then only its program notices the field"
     }),
     name: kubelet,
+    subPathExpr: noEffect("The row of volumeMounts has the expressions that a kubelet refuses"),
     recursiveReadOnly: notModelled(runtimeFeature("Enabled"))
   }
 }

@@ -11,7 +11,9 @@ import {
 } from "#model/objects/fields/row.ts"
 
 const scheduler = modelled("scheduler")
-const forDriver = noEffect("Only the driver reads the configuration, and is assumed to accept it")
+const forDriver = noEffect(
+  "The API server validates its form. Then only the driver reads it, and is assumed to accept it"
+)
 
 /** The scheduler may give the devices that such a field frees or takes to any other pod. */
 const lacking = (says: string, rest: Partial<Gap> = {}): Row =>

@@ -11,6 +11,9 @@ export interface FoundGap {
 }
 
 type Fields = Readonly<Record<string, unknown>>
+interface WithMetadata {
+  readonly metadata?: { readonly annotations?: Fields; readonly labels?: Fields }
+}
 
 /** True if the gap can decide whether a pod is admitted, scheduled or started. */
 export const decidesPods = ({ decides, isAssumption }: Gap): boolean =>
@@ -24,7 +27,7 @@ const pruned = (struct: Struct): Struct | undefined => {
     .map((field) => ({ ...field, inner: field.inner && pruned(field.inner) }))
     .filter(({ inner, row }) => inner !== undefined || hasGaps(row))
   const annotations = Object.entries(struct.annotations).filter(([, row]) => hasGaps(row))
-  if (fields.length + annotations.length === 0) return undefined
+  if (fields.length + annotations.length + Object.keys(struct.labels).length === 0) return undefined
   return { ...struct, fields, annotations: Object.fromEntries(annotations) }
 }
 
@@ -51,7 +54,8 @@ class Search {
 
   visit(struct: Struct, parent: unknown, prefix: string): void {
     if (typeof parent !== "object" || parent === null) return
-    this.#visitAnnotations(struct, parent, prefix)
+    this.#visitMetadata("annotations", struct, parent, prefix)
+    this.#visitMetadata("labels", struct, parent, prefix)
     for (const { inner, name, row } of struct.fields) {
       const value = (parent as Fields)[name]
       if (value === undefined) continue
@@ -63,11 +67,11 @@ class Search {
     }
   }
 
-  #visitAnnotations(struct: Struct, parent: { metadata?: { annotations?: Fields } }, prefix: string): void {
-    const given = parent.metadata?.annotations
+  #visitMetadata(part: "annotations" | "labels", struct: Struct, parent: WithMetadata, prefix: string): void {
+    const [given, rows] = [parent.metadata?.[part], struct[part]]
     for (const key in given) {
-      const name = Object.hasOwn(struct.annotations, key) ? key : key.slice(0, key.indexOf("/") + 1)
-      this.#test(struct.annotations[name], given[key], parent, `${prefix}metadata.annotations[${key}]`)
+      const name = Object.hasOwn(rows, key) ? key : key.slice(0, key.indexOf("/") + 1)
+      this.#test(rows[name], given[key], parent, `${prefix}metadata.${part}[${key}]`)
     }
   }
 

@@ -50,6 +50,45 @@ const otherSystem: Gap = {
     os.name !== (nodeSelector?.["kubernetes.io/os"] ?? "linux")
 }
 
+export const otherSystemLabel: Gap = {
+  decides: "admission",
+  says: "A kubelet admits a pod whose label kubernetes.io/os names another operating system",
+  unspecifiedFor: ["kubelet"],
+  when: (name: string, { spec }: { readonly spec: GivenPodSpec }) =>
+    name !== (spec.nodeSelector?.["kubernetes.io/os"] ?? "linux")
+}
+
+/** A pod, or an object with a pod's template. */
+interface WithPodSpec {
+  readonly spec: GivenPodSpec & { readonly template?: WithPodSpec; readonly jobTemplate?: WithPodSpec }
+}
+
+const podSpecIn = ({ spec }: WithPodSpec): GivenPodSpec => {
+  const inner = spec.jobTemplate ?? spec.template
+  return inner === undefined ? spec : podSpecIn(inner)
+}
+
+type ResourceField = Schemas["io.k8s.api.core.v1.ResourceFieldSelector"]
+
+const namesAbsentContainer = (field: ResourceField | undefined, owner: WithPodSpec): boolean => {
+  const { containers, initContainers } = podSpecIn(owner)
+  const wanted = field?.containerName
+  return Boolean(wanted) && ![...containers, ...(initContainers ?? [])].some(({ name }) => name === wanted)
+}
+
+export const absentContainer: Gap = {
+  decides: "start",
+  says: "A pod starts even if a resourceFieldRef names a container that it lacks",
+  unspecifiedFor: ["kubelet"],
+  when: (field: ResourceField, _: unknown, owner: WithPodSpec) => namesAbsentContainer(field, owner)
+}
+
+export const absentContainerInVolume: Gap = {
+  ...absentContainer,
+  when: ({ items }: Schemas["io.k8s.api.core.v1.DownwardAPIProjection"], _: unknown, owner: WithPodSpec) =>
+    items?.some(({ resourceFieldRef }) => namesAbsentContainer(resourceFieldRef, owner))
+}
+
 const hostPortWithoutScheduler: Gap = {
   decides: "admission",
   says: "A kubelet does not check the host ports of pods whose template names its node",

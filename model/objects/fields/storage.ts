@@ -2,6 +2,7 @@
  * The fields of a pod's volumes, and of the kinds for storage.
  * Source: cmd/kubelet/app/plugins.go; pkg/volume; pkg/scheduler/framework/plugins/volume*, v1.36.
  */
+import { absentContainerInVolume } from "#model/objects/fields/pod.ts"
 import {
   assuming,
   each,
@@ -100,13 +101,28 @@ const unpublishedCapacity: Gap = {
   when: (isTracked: boolean) => isTracked
 }
 
+export const hostPathOptions: Gap = {
+  decides: "start",
+  says: "A hostPath volume mounts despite mount options, which a real kubelet refuses",
+  unspecifiedFor: ["kubelet"],
+  when: (_: unknown, __: unknown, { spec }: { readonly spec: VolumeSpec }) => spec.hostPath
+}
+
+export const unsupportedMode: Gap = {
+  decides: "start",
+  says: "A volume mounts even if its CSIDriver lacks its mode in volumeLifecycleModes",
+  unspecifiedFor: ["kubelet"],
+  when: (modes: ReadonlyArray<string>) => !modes.includes("Persistent")
+}
+
 const kubelet = modelled("kubelet")
 const binder = modelled("persistent-volume")
 const onlyForDriver = noEffect("Only the storage driver reads the field, and it is assumed to accept the value")
 
 export const storageFields: Table = {
   Volume: {
-    ...each("configMap downwardAPI emptyDir hostPath name projected secret", kubelet),
+    ...each("configMap emptyDir hostPath name projected secret", kubelet),
+    downwardAPI: except(kubelet, absentContainerInVolume),
     ...each("csi image nfs", notModelled(inlineVolume)),
     ...inTreeSources,
     gitRepo: notModelled(inTreeVolume),
@@ -117,7 +133,8 @@ export const storageFields: Table = {
   HostPathVolumeSource: { path: kubelet, type: notModelled(existingHostPath) },
   ProjectedVolumeSource: { defaultMode: onlyForProgram, sources: kubelet },
   VolumeProjection: {
-    ...each("configMap downwardAPI secret", kubelet),
+    ...each("configMap secret", kubelet),
+    downwardAPI: except(kubelet, absentContainerInVolume),
     ...each("clusterTrustBundle podCertificate", gateIsOff),
     serviceAccountToken: onlyForProgram
   },
@@ -135,7 +152,7 @@ export const storageFields: Table = {
     ...inTreeSources,
     accessModes: except(modelled("persistent-volume", "attach-detach"), unattached),
     csi: modelled("attach-detach", "kubelet", "storage"),
-    mountOptions: onlyForDriver,
+    mountOptions: notModelled(hostPathOptions),
     nodeAffinity: modelled("scheduler"),
     persistentVolumeReclaimPolicy: except(modelled("persistent-volume", "storage"), recycling)
   },
@@ -152,12 +169,13 @@ export const storageFields: Table = {
   CSIDriverSpec: {
     ...each(
       `fsGroupPolicy nodeAllocatableUpdatePeriodSeconds podInfoOnMount requiresRepublish seLinuxMount
-      serviceAccountTokenInSecrets tokenRequests volumeLifecycleModes`,
+      serviceAccountTokenInSecrets tokenRequests`,
       noEffect("The field changes only the kubelet's calls to the driver, which are assumed to succeed")
     ),
     attachRequired: modelled("attach-detach", "kubelet"),
     preventPodSchedulingIfMissing: gateIsOff,
-    storageCapacity: except(modelled("scheduler"), unpublishedCapacity)
+    storageCapacity: except(modelled("scheduler"), unpublishedCapacity),
+    volumeLifecycleModes: notModelled(unsupportedMode)
   },
   CSIStorageCapacity: each("capacity maximumVolumeSize nodeTopology storageClassName", modelled("scheduler"))
 }

@@ -1,4 +1,4 @@
-/** Runs the commands of traces/fixtures/{claims,api,manifests}/cases.tsv, whose right results are model-labelled. */
+/** Runs the commands of traces/fixtures/FOLDER/cases.tsv, whose right results are model-labelled. */
 import { cpSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
@@ -6,9 +6,9 @@ import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { sampleOf } from "#properties/testing/sample.ts"
 
-describe.each(["claims", "api", "manifests"])("%s", (folder) => {
+describe.each(Object.entries({ claims: 4, api: 4, manifests: 4, fields: 1 }))("%s", (folder, every) => {
   const fixtures = packageFile(`traces/fixtures/${folder}`)
-  const rows = sampleOf(readFileSync(join(fixtures, "cases.tsv"), "utf8").trim().split("\n").slice(1), 4)
+  const rows = sampleOf(readFileSync(join(fixtures, "cases.tsv"), "utf8").trim().split("\n").slice(1), every)
   const previous = process.cwd()
   const directory = newDirectory()
 

@@ -12,16 +12,18 @@ export interface GapSpec {
 }
 
 export interface FieldRowSpec extends Pick<NamedRow, "by" | "isAnnotation" | "name" | "support" | "type"> {
+  readonly isLabel: boolean
   readonly note: string
   readonly search: InSearch | null
   readonly gaps: ReadonlyArray<GapSpec>
 }
 
 export const fieldSpecs = (): ReadonlyArray<FieldRowSpec> =>
-  allRows.map(({ by, gaps, isAnnotation, name, note = "", support, type }) => ({
+  allRows.map(({ by, gaps, isAnnotation, isLabel = false, name, note = "", support, type }) => ({
     type,
     name,
     isAnnotation,
+    isLabel,
     support,
     by,
     note,

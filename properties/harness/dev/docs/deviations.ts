@@ -23,7 +23,8 @@ const components: ReadonlyArray<Entry> = [
   ...Object.entries(defaultControllers).map(([name, support]) => [`${name}-controller`, support] as const)
 ].flatMap(([name, support]) => limitsOf(support).map((cells) => ({ name, cells })))
 
-const nameOf = ({ isAnnotation, name, type }: NamedRow): string => `\`${isAnnotation ? name : `${type}.${name}`}\``
+const nameOf = ({ isAnnotation, isLabel, name, type }: NamedRow): string =>
+  `\`${isAnnotation || isLabel ? name : `${type}.${name}`}\``
 
 const gaps: ReadonlyArray<Entry> = allRows.flatMap((row) =>
   row.gaps

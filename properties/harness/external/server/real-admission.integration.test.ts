@@ -200,6 +200,13 @@ describe("admission policies", () => {
     expect((await dryRun(201, pods(name), pod())).warning).toContain("failed expression: oldObject != null")
   })
 
+  it("denies a request for an error in an audit annotation, whatever the binding's actions are", async () => {
+    const auditAnnotations = [{ key: "team", valueExpression: "string(object.metadata.labels.team)" }]
+    const name = await bind("validating", { auditAnnotations }, { validationActions: ["Audit"] })
+    await dryRun(422, pods(name), { metadata: { name: "a", labels: { app: "web" } }, ...pod() })
+    await dryRun(201, pods(name), { metadata: { name: "a", labels: { team: "web" } }, ...pod() })
+  })
+
   it("validates a TokenRequest", async () => {
     const name = await bind(
       "validating",
@@ -241,6 +248,49 @@ describe("admission policies", () => {
         spec: { matchConstraints: { resourceRules }, validations: [{ expression }] }
       })
   )
+})
+
+describe("devices", () => {
+  const group = "/apis/resource.k8s.io/v1"
+  const claims = `${group}/namespaces/default/resourceclaims`
+  const claim = (devices = {}, exactly = {}) => ({
+    spec: { devices: { requests: [{ name: "gpu", exactly: { deviceClassName: "gpu", ...exactly } }], ...devices } }
+  })
+  const opaque = { driver: "a.b", parameters: { sharing: "time" } }
+  const slice = (device) => ({
+    spec: {
+      driver: "a.b",
+      nodeName: "a",
+      pool: { name: "a", resourceSliceCount: 1 },
+      devices: [{ name: "d", ...device }]
+    }
+  })
+  const many = (count, item) => Array.from({ length: count }, (_, index) => item(index))
+  const alternative = (index) => ({ name: `a${index}`, deviceClassName: "gpu" })
+
+  it.each([
+    [201, claims, claim({ config: [{ requests: ["gpu"], opaque }] })],
+    [422, claims, claim({ config: [{ requests: ["nic"], opaque }] })],
+    [422, claims, claim({ config: [{ requests: ["gpu", "gpu"], opaque }] })],
+    [422, claims, claim({ config: [{}] })],
+    [422, claims, claim({ config: [{ opaque: { driver: "a_b", parameters: [] } }] })],
+    [422, claims, claim({ config: [{ opaque: { driver: "a.b", parameters: { a: "a".repeat(10_240) } } }] })],
+    [422, claims, claim({ constraints: [{ matchAttribute: "a.b/pci-bus" }] })],
+    [422, claims, claim({ constraints: [{ matchAttribute: "/bus" }] })],
+    [422, claims, claim({ requests: [{ name: "gpu", firstAvailable: many(9, alternative) }] })],
+    [422, claims, claim({}, { adminAccess: true })],
+    [422, `${group}/namespaces/default/resourceclaimtemplates`, { spec: { metadata: { name: "a" }, ...claim() } }],
+    [422, `${group}/namespaces/default/resourceclaimtemplates`, { spec: claim({}, { adminAccess: true }) }],
+    [422, `${group}/deviceclasses`, { spec: { config: [{ opaque: { driver: "a.b" } }] } }],
+    [422, `${group}/resourceslices`, slice({ attributes: { "pci-bus": { int: 1 } } })],
+    [422, `${group}/resourceslices`, slice({ attributes: { model: { string: "a".repeat(65) } } })],
+    [422, `${group}/resourceslices`, slice({ attributes: Object.fromEntries(many(33, (i) => [`a${i}`, { int: i }])) })]
+  ])("answers object %# with %i", (code, path, body) => dryRun(code, path, body))
+
+  it("allows administrative access in a namespace with its label", async () => {
+    await namespace("monitoring", { "resource.kubernetes.io/admin-access": "true" })
+    await dryRun(201, `${group}/namespaces/monitoring/resourceclaims`, claim({}, { adminAccess: true }))
+  })
 })
 
 describe("custom resources", () => {

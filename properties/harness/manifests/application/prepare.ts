@@ -41,6 +41,7 @@ import {
   suppliedWebhookServices,
   unrenderedSupply
 } from "#properties/harness/manifests/application/unrendered.ts"
+import { namespaceFor } from "#properties/harness/manifests/fields/device-claims.ts"
 import { type FieldUse, fieldUsesIn, unknownDeviceUses } from "#properties/harness/manifests/fields/uses.ts"
 
 type Objects = ReadonlyArray<ManifestObject>
@@ -231,7 +232,7 @@ const prepareObjects = (given: ReadonlyArray<Manifest>, options: PrepareOptions)
   const { grownFor, topology, ...included } = clusterFor([...kept, ...later], cluster)
   checkPods(manifests, topology.workers.length)
   const missing = missingNamespaces(kept, later)
-  const namespaces = missing.map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } }))
+  const namespaces = missing.map((name) => namespaceFor(name, all))
   const objects = [...namespaces, ...included.objects, ...kept].toSorted((a, b) => rankOf(a) - rankOf(b))
   const uncheckedServices = outsideServices(kept, all, maySupply)
   const ofDevices = typeof cluster?.nodes === "object" ? [] : unknownDeviceUses([...kept, ...later])

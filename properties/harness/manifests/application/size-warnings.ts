@@ -6,7 +6,7 @@ import type { Exclusive } from "#properties/harness/manifests/cluster-descriptio
 import type { ClusterDescription } from "#properties/harness/manifests/cluster-description/schema.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 
-/** ASSUMED: a larger request of one container is more often a wrong unit than meant. */
+/** ASSUMED: a larger request of one pod or container is more often a wrong unit than meant. */
 const usual_max = { cpu: "32", memory: "100Gi", "ephemeral-storage": "500Gi" }
 
 /** A resource whose size the description states does not grow, and gets no warning. */
@@ -14,14 +14,16 @@ export const requestWarnings = (object: ScriptObject, { nodes }: ClusterDescript
   const path = templateOf(object)?.path
   if (path === undefined) return []
   const containers = ["initContainers", "containers"].flatMap((list) => valuesAt(object, `${path}.spec.${list}`))
+  const holders = [...valuesAt(object, `${path}.spec`), ...containers]
   return Object.entries(usual_max).flatMap(([name, maximum]) => {
     if (typeof nodes === "object" && nodes.every((group) => name in group || name in (group.resources ?? {}))) return []
-    return containers.flatMap(({ field, value }) => {
+    return holders.flatMap(({ field, value }, index) => {
       const [request] = ["requests", "limits"].flatMap((part) => valuesAt(value, `resources.${part}.${name}`, field))
       const text = String(request?.value)
       if (request === undefined || canonical(text) === undefined || quantity(text) <= quantity(maximum)) return []
       const size = name === "cpu" ? `${text} CPUs` : `${text} of ${name}`
-      const message = `a container requests ${size}, and the nodes were grown to fit; check the unit, or give --cluster`
+      const holder = index === 0 ? "a pod" : "a container"
+      const message = `${holder} requests ${size}, and the nodes were grown to fit; check the unit, or give --cluster`
       return { id: "manifest.node-size", subject: subjectOf(object), field: request.field, message }
     })
   })

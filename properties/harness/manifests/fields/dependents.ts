@@ -1,5 +1,6 @@
 /** Finds the workloads whose pods depend on an object that runs no pod itself. */
 import type { ScriptObject } from "#model/events/steps.ts"
+import type { Step } from "#model/objects/fields/row.ts"
 import type { PodSpec } from "#model/objects/pod.ts"
 import { referencesOf } from "#model/objects/pod/references.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
@@ -43,7 +44,13 @@ const mayBind = (claim: unknown, volume: ScriptObject): boolean => {
   return names.includes(undefined) || names[0] === names[1]
 }
 
-const dependsOn = (workload: ScriptObject, object: ScriptObject, all: Objects, written: Objects): boolean => {
+const dependsOn = (
+  workload: ScriptObject,
+  object: ScriptObject,
+  step: Step,
+  all: Objects,
+  written: Objects
+): boolean => {
   const { name, namespace } = object.metadata
   if (namespace !== undefined && namespace !== workload.metadata.namespace) return false
   const spec = podSpecOf(workload)
@@ -61,8 +68,11 @@ const dependsOn = (workload: ScriptObject, object: ScriptObject, all: Objects, w
     case "CSIDriver": {
       const classes = written
         .filter((other) => other.kind === "StorageClass" && other["provisioner"] === name)
-        .filter((storageClass) => !hasPublishedCapacity(storageClass, all))
-      return claimsOf(workload, all).some((claim) => classes.some((storageClass) => hasClass(claim, storageClass)))
+        .filter((storageClass) => step === "start" || !hasPublishedCapacity(storageClass, all))
+      const volumes = written.filter((other) => step === "start" && fieldOf(other, "spec.csi.driver") === name)
+      return claimsOf(workload, all).some(
+        (claim) => classes.some((one) => hasClass(claim, one)) || volumes.some((one) => mayBind(claim, one))
+      )
     }
     case "ResourceClaim":
     case "ResourceClaimTemplate":
@@ -78,8 +88,8 @@ const dependsOn = (workload: ScriptObject, object: ScriptObject, all: Objects, w
   }
 }
 
-/** `written` has the StorageClasses with their own provisioners. */
-export const dependentsOf = (object: ScriptObject, all: Objects, written: Objects): Objects =>
+/** `step` is what the object decides. `written` has the StorageClasses with their own provisioners. */
+export const dependentsOf = (object: ScriptObject, step: Step, all: Objects, written: Objects): Objects =>
   all
     .filter((other) => templateOf(other) !== undefined)
-    .filter((workload) => unlessMalformed(() => dependsOn(workload, object, all, written), false))
+    .filter((workload) => unlessMalformed(() => dependsOn(workload, object, step, all, written), false))

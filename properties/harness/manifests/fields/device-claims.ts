@@ -1,5 +1,7 @@
 /** Finds the ResourceClaims of workloads. */
 import type { ScriptObject } from "#model/events/steps.ts"
+import type { ResourceClaim } from "#model/objects/devices.ts"
+import { adminAccessCauses, adminAccessLabel } from "#model/objects/devices/claims.ts"
 import { templateOf, unlessMalformed } from "#properties/harness/manifests/application/objects.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
@@ -18,4 +20,15 @@ export const deviceClaimsIn = (workload: ScriptObject, all: Objects): ReadonlyAr
         find("ResourceClaim", entry.resourceClaimName) ?? find("ResourceClaimTemplate", entry.resourceClaimTemplateName)
     )
   }, [])
+}
+
+const needsAdminAccess = (object: ScriptObject): boolean =>
+  /^ResourceClaim(Template)?$/.test(object.kind) &&
+  unlessMalformed(() => adminAccessCauses(object as unknown as ResourceClaim).length > 0, false)
+
+/** A Namespace that the manifests lack. It is assumed to allow the administrative access that its claims request. */
+export const namespaceFor = (name: string, all: Objects): ScriptObject => {
+  const isForAdmin = all.some((object) => object.metadata.namespace === name && needsAdminAccess(object))
+  const labels = isForAdmin && { labels: { [adminAccessLabel]: "true" } }
+  return { apiVersion: "v1", kind: "Namespace", metadata: { name, ...labels } }
 }

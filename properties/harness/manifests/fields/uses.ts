@@ -4,8 +4,10 @@ import type { SourceLine } from "#properties/harness/engine/report/report.ts"
 import type { Accepted, ScriptObject } from "#model/events/steps.ts"
 import { decidesPods, type FoundGap, gapsIn } from "#model/objects/fields/gaps.ts"
 import type { Step } from "#model/objects/fields/row.ts"
+import { unsupportedMode } from "#model/objects/fields/storage.ts"
+import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
-import { autoscalerOf, templateOf } from "#properties/harness/manifests/application/objects.ts"
+import { autoscalerOf, templateOf, valuesAt } from "#properties/harness/manifests/application/objects.ts"
 import { dependentsOf } from "#properties/harness/manifests/fields/dependents.ts"
 import { deviceClaimsIn } from "#properties/harness/manifests/fields/device-claims.ts"
 
@@ -33,15 +35,31 @@ export const claimsOfStep: Readonly<Record<Step, ReadonlyArray<string>>> = {
 }
 
 const affectedBy = ({ gap }: FoundGap, object: ScriptObject, all: Objects, written: Objects): Objects => {
-  if (templateOf(object) === undefined) return decidesPods(gap) ? dependentsOf(object, all, written) : [object]
+  if (templateOf(object) === undefined)
+    return decidesPods(gap) ? dependentsOf(object, gap.decides, all, written) : [object]
   if (gap.decides !== "scaling") return [object]
   const autoscaler = autoscalerOf(object, all)
   return autoscaler === undefined ? [] : [autoscaler]
 }
 
+/** The inline volumes whose CSIDriver is among the objects, and does not support such volumes. */
+const unsupportedInlineUses = (objects: Objects): ReadonlyArray<FieldUse> => {
+  const { when: _when, ...gap } = unsupportedMode
+  const persistentOnly = objects
+    .filter((object) => object.kind === "CSIDriver")
+    .filter((driver) => ![fieldOf(driver, "spec.volumeLifecycleModes")].flat().includes("Ephemeral"))
+  return objects.flatMap((workload) => {
+    const subject = subjectOf(workload)
+    return valuesAt(workload, `${podSpecPath(workload)}.volumes`)
+      .filter(({ value }) => persistentOnly.some(({ metadata }) => metadata.name === fieldOf(value, "csi.driver")))
+      .map(({ field }) => ({ field: `${field}.csi`, gap, subject, affected: [subject] }))
+  })
+}
+
 /** Leaves out assumptions. `written` has the objects before Plimsoll has replaced their storage drivers. */
-export const fieldUsesIn = (objects: Objects, written: Objects = objects): ReadonlyArray<FieldUse> =>
-  objects.flatMap((object) =>
+export const fieldUsesIn = (objects: Objects, written: Objects = objects): ReadonlyArray<FieldUse> => [
+  ...unsupportedInlineUses(objects),
+  ...objects.flatMap((object) =>
     gapsIn(object)
       .filter(({ gap }) => gap.isAssumption !== true)
       .map((found) => ({
@@ -51,6 +69,7 @@ export const fieldUsesIn = (objects: Objects, written: Objects = objects): Reado
       }))
       .filter(({ affected }) => affected.length > 0)
   )
+]
 
 const unknownDevices: FieldUse["gap"] = {
   decides: "scheduling",

@@ -9,10 +9,10 @@ import { html, joined, type Markup, table } from "#properties/harness/spec/site/
 const gapHtml = ({ decides, isAssumption, says }: GapSpec): Markup =>
   html`<p><span class="badge warn">${isAssumption ? "assumption" : `can decide: ${decides}`}</span> ${says}.</p>`
 
-const rowHtml = (links: Links, { by, gaps, isAnnotation, name, note, support }: FieldRowSpec): Markup => {
+const rowHtml = (links: Links, { by, gaps, isAnnotation, isLabel, name, note, support }: FieldRowSpec): Markup => {
   const components = by.map((component) => links.file(pageOf(component), component))
   return html`<tr>
-    <th scope="row">${isAnnotation && "annotation "}<code>${name}</code></th>
+    <th scope="row">${isAnnotation && "annotation "}${isLabel && "label "}<code>${name}</code></th>
     <td>
       <p>${support}${by.length > 0 && html` by ${joined(components, ", ")}`}</p>
       ${note !== "" && html`<p>${note}.</p>`}${gaps.map(gapHtml)}

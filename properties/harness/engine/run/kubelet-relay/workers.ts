@@ -17,6 +17,7 @@ import type { Resource } from "#properties/harness/engine/run/kubelet-relay/mach
 import type { Observe } from "#properties/harness/engine/run/kubelet-relay/observation.ts"
 import type { RuntimeLink } from "#properties/harness/engine/run/kubelet-relay/runtime-link.ts"
 import type { Shortages } from "#properties/harness/engine/run/kubelet-relay/shortages.ts"
+import { isRejectionReason } from "#model/kubelet/admission/reasons.ts"
 
 type Termination = Omit<Extract<EventOf<"podWorker">, { readonly type: "podWorker.terminating" }>, "type">
 
@@ -40,10 +41,6 @@ interface Dependencies {
   /** The name of an emptyDir volume of the pod that exceeds its sizeLimit. */
   readonly overfullVolumeOf: (pod: Pod) => string | undefined
 }
-
-/** Source: admissionRejectionReasons in pkg/kubelet/kubelet.go, v1.36. */
-const rejectionReasons =
-  /^(OutOf.+|Evicted|Node(Affinity|Name|Ports|Shutdown)|TaintToleration|UnexpectedAdmission.+|SysctlForbidden|PodOS.+)$/
 
 const resourcesByName: Readonly<Record<string, Resource>> = { memory: "memory", pids: "pid" }
 
@@ -146,7 +143,7 @@ export class Workers {
         "none"
       )
     } else if (reason === "Evicted" && (isAnnotated === true || isAdmitted)) this.#onEviction(pod, isAnnotated === true)
-    else if (rejectionReasons.test(reason) && !isAdmitted) this.#reject(pod, reason)
+    else if (isRejectionReason(reason) && !isAdmitted) this.#reject(pod, reason)
   }
 
   /** A pod that an earlier process has started is stopped first, as by the simulated kubelet. */

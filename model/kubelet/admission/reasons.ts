@@ -1,0 +1,24 @@
+/**
+ * The reasons for which a kubelet rejects a pod.
+ * Source: admissionRejectionReasons in pkg/kubelet/kubelet.go, v1.36.
+ */
+
+/** The rules of decision.ts say when each of these is true. So they do for OutOfRESOURCE. */
+const specifiedReasons = [
+  "Evicted",
+  "NodeAffinity",
+  "NodePorts",
+  "NodeShutdown",
+  "TaintToleration",
+  "UnexpectedAdmissionError"
+] as const
+
+/** The rules leave these out, and the simulated kubelet never gives them. */
+const otherReasons = ["NodeName", "PodOSNotSupported", "PodOSSelectorNodeLabelDoesNotMatch", "SysctlForbidden"] as const
+
+export type FixedRejectionReason = (typeof specifiedReasons)[number]
+export type RejectionReason = FixedRejectionReason | `OutOf${string}`
+
+const fixedReasons: ReadonlySet<string> = new Set([...specifiedReasons, ...otherReasons])
+
+export const isRejectionReason = (reason: string): boolean => fixedReasons.has(reason) || /^OutOf./.test(reason)
