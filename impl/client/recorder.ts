@@ -76,7 +76,8 @@ export const liveReadRecorder = (
       const metadata = response.type === "object" ? response.object.metadata : undefined
       const found = metadata && { uid: metadata.uid, revision: Number(metadata.resourceVersion) }
       const listed = response.type === "list" ? { revision: Number(response.resourceVersion) } : undefined
-      journal.wrote("client.liveRead", entity, { type: "liveRead.ended", ...found, ...listed }, "ended")
+      const refused = response.type === "status" && !isServerTimeout(response) && { code: response.status.code }
+      journal.wrote("client.liveRead", entity, { type: "liveRead.ended", ...found, ...listed, ...refused }, "ended")
     }
   }
 }

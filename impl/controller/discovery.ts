@@ -30,16 +30,30 @@ export const watchDefinitions = (
   informers.of(definitions).addHandlers({ added: changed, updated: (_, object) => changed(object) })
 }
 
+interface Kind {
+  readonly apiVersion: string
+  readonly kind: string
+}
+
 /** Maps kinds to resources, as client-go's RESTMapper does. */
 export class Mapper {
   readonly #custom = new Map<string, Mapping>()
 
-  add(mapping: Mapping, { spec: { group, names, versions } }: Definition): void {
-    for (const { name } of versions) this.#custom.set(`${group}/${name}/${names.kind}`, mapping)
+  /** Returns true if the definition takes its kind from another resource. */
+  add(mapping: Mapping, { spec: { group, names, versions } }: Definition): boolean {
+    const kinds = versions.map(({ name }) => ({ apiVersion: `${group}/${name}`, kind: names.kind }))
+    const hasMoved = kinds.some((kind) => this.hasMoved(kind, mapping.resource))
+    for (const { apiVersion, kind } of kinds) this.#custom.set(`${apiVersion}/${kind}`, mapping)
+    return hasMoved
+  }
+
+  /** True if another custom resource than this one has the kind now. */
+  hasMoved({ apiVersion, kind }: Kind, from: Resource): boolean {
+    return this.#custom.size > 0 && (this.#custom.get(`${apiVersion}/${kind}`)?.resource ?? from) !== from
   }
 
   /** Undefined if the kind is unknown. */
-  of({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): Mapping | undefined {
+  of({ apiVersion, kind }: Kind): Mapping | undefined {
     const resource = builtInResourceOf(apiVersion, kind)
     return resource === undefined ? this.#custom.get(`${apiVersion}/${kind}`)
       : { resource, namespaced: isNamespaced(resource) }

@@ -104,6 +104,7 @@ class Collector {
       supposed: ({ identity: { kind, name, uid } }) =>
         this.#record.owner(uid, { type: "garbageOwner.supposed", kind, name }, "virtual"),
       observed: ({ identity: { uid } }) => this.#record.owner(uid, { type: "garbageOwner.observed" }, "unasked"),
+      missed: ({ identity: { uid } }) => this.#record.owner(uid, { type: "garbageOwner.missed" }, "unasked"),
       absent: (identity) => this.#absent.add(identity)
     }, parts, this.#mapper)
   }
@@ -113,9 +114,12 @@ class Collector {
     const graph = this.#graph
     const monitor = (resource: Resource) => {
       const informer = this.#on.informers.of(resource)
+      // Kubernetes stops a resource's monitor in the same sync that gives its kind to another resource (Sync).
+      const changed = (before: ApiObject | undefined, object: ApiObject): void => {
+        if (!this.#mapper.hasMoved(object, resource)) graph.changed(before, object)
+      }
       informer.addHandlers({
-        added: (object) => graph.changed(undefined, object), updated: (before, object) => graph.changed(before, object),
-        deleted: (object) => graph.deleted(object)
+        added: (object) => changed(undefined, object), updated: changed, deleted: (object) => graph.deleted(object)
       })
       return informer
     }
@@ -123,7 +127,10 @@ class Collector {
     const synced = Effect.suspend(() => Effect.forEach([...informers], (one) => one.synced, { discard: true }))
     if (!this.#served.includes(definitions)) return synced
     watchDefinitions(this.#on.informers, (mapping, isNew, definition) => {
-      this.#mapper.add(mapping, definition)
+      const hasMoved = this.#mapper.add(mapping, definition)
+      if (hasMoved && !isNew) {
+        for (const object of this.#on.informers.of(mapping.resource).values()) graph.changed(undefined, object)
+      }
       if (!isNew) return
       this.#served.push(mapping.resource)
       informers.push(monitor(mapping.resource))
@@ -152,9 +159,6 @@ class Collector {
   }
 
   #miss(identity: Identity): Effect.Effect<void, StillVirtual> {
-    // During the GET, the object may have been observed, deleted and referenced again.
-    const isVirtual = this.#graph.get(identity.uid)?.isVirtual === true
-    if (isVirtual) this.#record.owner(identity.uid, { type: "garbageOwner.missed" }, "unasked")
     return this.#graph.missed(identity) ? Effect.fail(new StillVirtual()) : Effect.void
   }
 

@@ -156,8 +156,9 @@ export class StaticPods {
       if (isUpToDate && deletionTimestamp === undefined) return undefined
       // The mirror of a removed manifest is deleted by its name (HandlePodCleanups).
       const preconditions = pod === undefined ? {} : { uid }
-      return Effect.map(client.delete("pods", namespace, name, { gracePeriodSeconds: 0, preconditions }),
-        () => void this.#mirrors.delete(name))
+      const deletion = client.delete("pods", namespace, name, { gracePeriodSeconds: 0, preconditions })
+      // NotFound is no failure (DeleteMirrorPod), so the next mirror needs no back-off.
+      return Effect.map(Effect.catchTag(deletion, "NotFound", () => Effect.void), () => void this.#mirrors.delete(name))
     }
     const owner = node.get(machine)
     if (pod === undefined || owner === undefined || owner.metadata.deletionTimestamp !== undefined) return undefined

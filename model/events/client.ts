@@ -33,9 +33,12 @@ export const ClientEvent = [
   // Chart "client.liveRead", entity "<incarnation>.<request id>". Only the gets and lists of a sync.
   /** A sync began to read the object with this key from the API server. The key of a list has no name. */
   Schema.Struct({ type: Schema.tag("liveRead.began"), resource: Schema.String, key: Schema.String, sync: SyncFacts }),
-  /** The read ended. If it succeeded, it has the `uid` and the `revision` of the object, or the list's `revision`. */
+  /**
+   * The read ended. If it succeeded, it has the `uid` and the `revision` of the object, or the list's `revision`. If
+   * the API server refused it, it has the response's `code`.
+   */
   Schema.Struct({ type: Schema.tag("liveRead.ended"), uid: optional(Schema.String),
-    revision: optional(Schema.Number) }),
+    revision: optional(Schema.Number), code: optional(Schema.Number) }),
 
   // Chart "informer.reflector", entity "<resource>" or "<resource>?<selectors>".
   /** `atLeast`: the requested resourceVersion; 0 means a consistent read. */

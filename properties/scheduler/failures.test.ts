@@ -35,9 +35,10 @@ it("a rejected binding is not reported as having an unknown outcome", () => {
   expect(ends(answered(409))).toContain("every request got a response")
 })
 
-it("a binding may have an unknown outcome after a failed read, but not after a successful one", () => {
+it("a binding may have an unknown outcome after a read without a response, but not after any other", () => {
   const ends = (found: object): string | undefined => broken(property, [says({ type: "podBinding.began" }),
     says({ type: "liveRead.ended", ...found }, "1.1"), says({ type: "podBinding.failed", reason: "unknown" })])
   expect(ends({})).toBeUndefined()
   expect(ends({ uid: "claim", revision: 5 })).toContain("every request got a response")
+  expect(ends({ code: 404 })).toContain("every request got a response")
 })

@@ -47,8 +47,8 @@ export const failuresMatchRequests = ({ now }: History): (line: Line) => Monitor
         unknown.set(actor, seq)
         return ended(actor, entity, true)
       case "liveRead.ended":
-        // A binding reads a ResourceClaim again after a conflict. The event does not say how a read has failed.
-        if (event.revision === undefined) unknown.set(actor, seq)
+        // A binding reads a ResourceClaim again after a conflict.
+        if (event.revision === undefined && event.code === undefined) unknown.set(actor, seq)
         return undefined
       case "request.unreached":
         return ended(actor, entity, true)

@@ -57,6 +57,8 @@ export interface Callbacks {
   readonly attemptToOrphan: (node: Node) => void
   readonly supposed: (node: Node) => void
   readonly observed: (node: Node) => void
+  /** A live GET did not find a virtual node, which is removed or supposed under another name. */
+  readonly missed: (node: Node) => void
   readonly absent: (identity: Identity) => void
 }
 
@@ -134,6 +136,8 @@ export class Graph {
     if (node === undefined) return false
     const isSame = this.#hasIdentity(node, identity)
     const [matchingDependents, others] = this.#partition(node, identity)
+    // During the GET, the object may have been observed, deleted and referenced again under another name.
+    if (node.isVirtual && (isSame || others.length === 0)) this.#callbacks.missed(node)
     if (node.isVirtual ? others.length === 0 : isSame) {
       this.#remove(node)
       return false
