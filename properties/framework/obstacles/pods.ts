@@ -117,11 +117,9 @@ export const machineGone = {
   reason: "Nothing can run on a machine that does not exist, and the cloud routes nothing to it."
 }
 
-/** True for a Node that a user has created, and for which no kubelet has ever started. */
-const isOnlyAnObject = (history: History, node: string): boolean => {
-  if (!history.requests.hasFaults || history.now.nodes.named(node) === undefined) return false
-  return history.processes.get(`kubelet/${node}`) === undefined
-}
+/** True if no kubelet has ever started under that name. Without a Node, the pod garbage collector is responsible. */
+const isOnlyAName = (history: History, node: string): boolean =>
+  history.requests.hasFaults && history.processes.get(`kubelet/${node}`) === undefined
 
 /** No kubelet is left to act. A run heals every machine that it has not destroyed, but a recording may end earlier. */
 export const withoutKubelet: ReadonlyArray<Obstacle<Pod>> = [
@@ -129,7 +127,7 @@ export const withoutKubelet: ReadonlyArray<Obstacle<Pod>> = [
     ...machineGone,
     uses: [CloudMachines],
     applies: ({ spec }, { history }) =>
-      history.part(CloudMachines).goneSince_ms(spec.nodeName!) !== undefined || isOnlyAnObject(history, spec.nodeName!)
+      history.part(CloudMachines).goneSince_ms(spec.nodeName!) !== undefined || isOnlyAName(history, spec.nodeName!)
   },
   {
     name: "node-down-at-end",
