@@ -8,7 +8,7 @@ import type { History } from "#properties/framework/history.ts"
 import { statusesOf } from "#properties/kubelet/facts.ts"
 import { mayNeverAnswerHook } from "#properties/kubelet/programs.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
-import { listenersOf } from "#properties/kubelet/waits/hooks.ts"
+import { respondersOf } from "#properties/kubelet/waits/hooks.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 
 /** True if a container has started, its hook may never get a response, and the kubelet has not reported it. */
@@ -18,8 +18,9 @@ const isBlockedByHook = (history: History, pod: Pod): boolean =>
     const run = history.part(Runs).started(pod.metadata.uid, container.name).at(-1)
     if (hook === undefined || run === undefined) return false
     if (statusesOf(pod).some(({ containerID }) => containerID === run.id)) return false
-    const others = listenersOf(history, run, hook).filter(({ exits }) => exits.length === 0)
-    return [run, ...others].some(({ program }) => mayNeverAnswerHook(program, container))
+    return respondersOf(history, run, hook)
+      .filter((responder) => responder === run || responder.exits.length === 0)
+      .some(({ program }) => mayNeverAnswerHook(program, container))
   })
 
 const cause = (finding: Finding, history: History): boolean => {

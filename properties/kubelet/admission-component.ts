@@ -16,6 +16,8 @@ import type { Decision } from "#properties/framework/specification/component.ts"
 import type { NodeObserver } from "#properties/framework/specification/node-component.ts"
 import { waitingStaticPods } from "#properties/kubelet/waiting-static-pods.ts"
 import { killTimeout_ms } from "#model/kubelet/stops/grace-period.ts"
+import { requestsOf } from "#model/objects/requests.ts"
+import type { Exemption } from "#properties/framework/property.ts"
 import { Waits } from "#properties/kubelet/waits.ts"
 import { postponementsOf } from "#properties/kubelet/waits/wait.ts"
 
@@ -140,30 +142,45 @@ const rejectionViews = (
   }))
 }
 
-/** Each static pod that may or may not be admitted doubles the views. */
-const waiting_max = 6
+const usageUnknown: Exemption = {
+  name: "usage-unknown",
+  reason: "No event shows which pods, or which allocatable amount, the kubelet counted for the message of a rejection."
+}
 
-/** The views in which the numbers of the rejection's message are checked. Empty if the kubelet's own are not known. */
+const amounts_max = 2_000 // ASSUMED: eleven static pods can give more only if no two sums of their requests are equal.
+
+/** One subset of the pods for each amount of the resource that some of them request together. */
+const subsetsByAmount = (pods: ReadonlyArray<Pod>, resource: string): ReadonlyArray<ReadonlyArray<Pod>> | undefined => {
+  const byAmount = new Map<number, ReadonlyArray<Pod>>([[0, []]])
+  for (const pod of pods) {
+    const requested = requestsOf(pod.spec)[resource] ?? 0
+    for (const [amount, subset] of Array.from(byAmount)) {
+      if (!byAmount.has(amount + requested)) byAmount.set(amount + requested, [...subset, pod])
+    }
+    if (byAmount.size > amounts_max) return undefined
+  }
+  return [...byAmount.values()]
+}
+
+/** The views in which the numbers of the rejection's message are checked. */
 const messageViews = (
   history: History,
   kubelet: string,
   views: ReadonlyArray<View>,
   reason: string
-): ReadonlyArray<View> => {
+): ReadonlyArray<View> | Exemption => {
   if (reason === "Evicted") return views
   const { pod } = views[0]!
   const others = heldBeside(history, kubelet, pod.metadata.uid).map(({ uid }) => history.now.pods.get(uid))
   const isKnown =
     history.part(NodeFaults).areOnly() && views.every(({ node }) => node?.status.allocatable !== undefined)
-  if (!isKnown || !others.every((other) => other !== undefined)) return []
   // No event shows when a rejected pod that is being deleted stops counting.
-  if (leavingOf(history, kubelet).length > 0) return []
+  const hasLeaving = leavingOf(history, kubelet).length > 0
+  if (!isKnown || hasLeaving || !others.every((other) => other !== undefined)) return usageUnknown
   // A static pod counts from its admission, but the first event about it is the start of its worker.
-  const waiting = waitingStaticPods(history, kubelet)
-  if (waiting.length > waiting_max) return []
-  const counted = [others]
-  for (const other of waiting) counted.push(...counted.map((pods) => [...pods, other]))
-  return views.flatMap((view) => counted.map((pods) => ({ ...view, others: pods })))
+  const subsets = subsetsByAmount(waitingStaticPods(history, kubelet), reason.slice("OutOf".length))
+  if (subsets === undefined) return usageUnknown
+  return views.flatMap((view) => subsets.map((subset) => ({ ...view, others: [...others, ...subset] })))
 }
 
 /** True if the kubelet has preempted the pod for the one that it admits now, and has waited for it in vain. */
@@ -180,7 +197,7 @@ const observer = (history: History): NodeObserver<View, Write> => {
   history.part(Manifests)
   history.part(NodeFaults)
   /** By the event of a rejection. */
-  const rejections = new WeakMap<Line, ReadonlyArray<View>>()
+  const rejections = new WeakMap<Line, ReadonlyArray<View> | Exemption>()
   const inAny = (write: Write, views: ReadonlyArray<View>): Decision<View, Write> => ({
     write,
     subject: views[0]!.pod,
@@ -211,11 +228,13 @@ const observer = (history: History): NodeObserver<View, Write> => {
         const isRejection = isFirst && event.reason === "finished" && !isOver(pod)
         return isRejection ? inAny({ type: "pod.rejected" }, rejectionViews(history, actor, pod, undefined)) : undefined
       }
-      const views = rejections.get(worker.rejected ?? line) ?? []
-      const posted = views.length === 0 ? undefined : postedPod(history, line)?.status
+      const views = rejections.get(worker.rejected ?? line)
+      const posted = views && postedPod(history, line)?.status
+      if (views === undefined || posted === undefined) return undefined
       // Once its activeDeadlineSeconds has passed, a rejected pod gets that reason instead (getPodsToSync, kubelet.go).
-      if (posted?.reason === "DeadlineExceeded" && pod.spec.activeDeadlineSeconds !== undefined) return undefined
-      return posted && inAny({ type: "pod.rejected", reason: posted.reason, message: posted.message ?? "" }, views)
+      if (posted.reason === "DeadlineExceeded" && pod.spec.activeDeadlineSeconds !== undefined) return undefined
+      const write: Write = { type: "pod.rejected", reason: posted.reason, message: posted.message ?? "" }
+      return "name" in views ? { write, subject: pod, isExact: false, someView: () => views } : inAny(write, views)
     },
     subjectsAt: ({ actor, entity, event }) => {
       if (event.type === "podStatus.posted") return []

@@ -69,7 +69,7 @@ export const failsItsHook = (program: Program, container: Container, late_ms = 0
 /** A hook runs at once, unless the runtime is slightly slow. */
 const hookDelay_ms = sync_ms
 
-/** True if the postStart hook may wait forever: the program hangs, or the hook does not address the program. */
+/** True if the program that gets the postStart hook may never answer: it hangs, or its answer cannot be predicted. */
 export const mayNeverAnswerHook = (program: Program, container: Container): boolean => {
   const hook = postStartAsProbe(container)
   return hook !== undefined && (program.hangAfter_ms !== undefined || !isPredictable(program, container, hook))

@@ -40,9 +40,10 @@ describe("a rejection", () => {
     expect(beside("400m")).toContain(untrue)
   })
   it("may count a static pod in its message before the pod's worker starts, but no other amount", () => {
-    const reporting = (used: number) => {
+    const reporting = (used: number, count = 1) => {
       const commits = new Commits()
-      const { written } = manifestOf({ resources: { requests: { cpu: "600m" } } })
+      const written = Array.from({ length: count }, (_, index) =>
+        manifestOf({ resources: { requests: { cpu: "600m" } } }, `agent-${index}`).written).flat()
       const status = { phase: "Failed", reason: "OutOfcpu", message: `requested: 1500, used: ${used}, capacity: 2000` }
       return broken(property, [commits.put(0, "nodes", node()), listed("nodes", commits.revision), ...written,
         commits.put(1, "pods", web), refuses("OutOfcpu"),
@@ -51,6 +52,8 @@ describe("a rejection", () => {
     }
     expect(reporting(600)).toBeUndefined()
     expect(reporting(700)).toContain("givesNumbers")
+    expect(reporting(1_800, 20)).toBeUndefined()
+    expect(reporting(1_700, 20)).toContain("givesNumbers")
   })
   it("of a static pod needs a shortage that preemption cannot end", () => {
     const rejected = (cpu: string, reason: string) => {

@@ -17,15 +17,15 @@ const done = (operation: object): ReadonlyArray<Given> => [
   [0, "user", { type: "operation.invoked", operation }],
   [0, "user", { type: "operation.completed", operation, outcome: "ok" }]
 ]
-/** Events for the static pod "agent-n" with one container: manifest written and removed, pod admitted and rejected. */
-export const manifestOf = (container: object = {}) => {
+/** Events for the static pod "NAME-n" with one container: manifest written and removed, pod admitted and rejected. */
+export const manifestOf = (container: object = {}, name = "agent") => {
   const spec = { containers: [{ name: "main", image: "agent:1", ...container }] } as GivenPodSpec
-  const { uid } = staticPod({ name: "agent", spec }, "n").metadata
-  const fields = { namespace: "kube-system", pod: "agent-n", isStatic: true }
+  const { uid } = staticPod({ name, spec }, "n").metadata
+  const fields = { namespace: "kube-system", pod: `${name}-n`, isStatic: true }
   return {
     uid,
-    written: done({ type: "manifest.write", name: "agent", node: "n", spec }),
-    removed: done({ type: "manifest.remove", name: "agent", node: "n" }),
+    written: done({ type: "manifest.write", name, node: "n", spec }),
+    removed: done({ type: "manifest.remove", name, node: "n" }),
     started: ofKubelet("podWorker.started", uid, fields),
     refused: (reason: string): Given => ofKubelet("podWorker.rejected", uid, { ...fields, reason })
   }

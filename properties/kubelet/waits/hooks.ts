@@ -24,24 +24,27 @@ const hookStart_ms = (history: History, machine: string, due_ms: number): number
   return start_ms
 }
 
-/** The containers of a pod share its ports, so these runs may answer the hook's request. */
-export const listenersOf = (history: History, run: StartedRun, { httpGet }: Hook): ReadonlyArray<StartedRun> => {
+/** The containers of a pod share its ports, so a request goes to the runs that have its port. */
+export const respondersOf = (history: History, run: StartedRun, { httpGet }: Hook): ReadonlyArray<StartedRun> => {
   const container = httpGet && containerOf(podOrStatic(history, run.podUid), run.name)
-  if (httpGet === undefined || container === undefined) return []
-  const runs = history.part(Runs).started(run.podUid)
-  return runs.filter(({ name, program }) => name !== run.name && !isPortClosed([program], container, { httpGet }))
+  if (httpGet === undefined || container === undefined) return [run]
+  const others = history
+    .part(Runs)
+    .started(run.podUid)
+    .filter(({ name }) => name !== run.name)
+  return [run, ...others].filter(({ program }) => !isPortClosed([program], container, { httpGet }))
 }
 
 /** The latest time at which the hook ends, if it is due at `due_ms` and may run for `limit_ms`. */
 export const hookEnd_ms = (history: History, run: StartedRun, hook: Hook, due_ms: number, limit_ms: number): number => {
   const start_ms = hookStart_ms(history, run.machine, due_ms)
-  const others = listenersOf(history, run, hook).filter(
-    ({ exits, started }) => started.at_ms <= start_ms && (exits[0]?.at_ms ?? Infinity) >= due_ms
-  )
-  const durations_ms = [run, ...others].map(({ program, started }) =>
+  const isRunning = ({ exits, started }: StartedRun): boolean =>
+    started.at_ms <= start_ms && (exits[0]?.at_ms ?? Infinity) >= due_ms
+  const responders = respondersOf(history, run, hook).filter((other) => other === run || isRunning(other))
+  const durations_ms = responders.map(({ program, started }) =>
     hookDuration_ms(program, hook, onMachine_ms(history, start_ms + request_ms - started.at_ms))
   )
-  return start_ms + onMachine_ms(history, Math.min(limit_ms, Math.max(...durations_ms)))
+  return start_ms + onMachine_ms(history, Math.min(limit_ms, Math.max(0, ...durations_ms)))
 }
 
 export const postStartWaits = (history: History, run: StartedRun, hook: Hook | undefined): ReadonlyArray<Wait> => {
