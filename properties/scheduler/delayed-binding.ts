@@ -21,7 +21,7 @@ import { afterFault } from "#properties/framework/exemptions.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { reported_ms } from "#properties/framework/history/bounds.ts"
 import { backTo, type Version } from "#properties/framework/history/versioned.ts"
-import { about, type MonitorResult, satisfied } from "#properties/framework/property.ts"
+import { about, type Exemption, type MonitorResult, satisfied } from "#properties/framework/property.ts"
 import { meetsRequest } from "#properties/storage/attachments.ts"
 import { classNotObserved, isBoundWithoutClass } from "#properties/storage/unobserved-class.ts"
 
@@ -72,6 +72,11 @@ export const assignsUsableVolumes = (history: History): (line: Line) => MonitorR
     return nodesOf(change.object).includes(node) ? satisfied
       : `claim ${key} has selected node ${node}, but none of its pods was placed there`
   }
+}
+
+const volumesChanged: Exemption = {
+  name: "volumes-changed",
+  reason: "The pod's claim, a volume for it or its node has changed, which may end the pod's binding."
 }
 
 /** True if the object is deleted, or was at some point since that time. */
@@ -148,10 +153,13 @@ export const waitsForVolumes = ({ faultFree, now }: History): (line: Line) => Mo
     const waited_ms = at_ms - (began.take(actor, entity) ?? -Infinity)
     if (event.reason !== "NotBound") return undefined
     // A finished pod leaves the scheduler's informer, as a deleted one does.
-    const isJustified = waited_ms >= bindTimeout_ms || now.pods.get(entity) === undefined || nodeOf(pod!) !== ""
-      || isOver(pod!) || claims.some((key) => isInvalidated(key, entity, event.node))
-      || (waited_ms === 0 && claims.some((key) => mayFailReserve(now, key, at_ms)))
-    return isJustified ? satisfied : !faultFree.isSinceStart ? afterFault
+    if (waited_ms >= bindTimeout_ms || now.pods.get(entity) === undefined || nodeOf(pod!) !== "" || isOver(pod!)) {
+      return satisfied
+    }
+    const mayBeOutdated = (key: string): boolean =>
+      isInvalidated(key, entity, event.node) || (waited_ms === 0 && mayFailReserve(now, key, at_ms))
+    if (claims.some(mayBeOutdated)) return volumesChanged
+    return !faultFree.isSinceStart ? afterFault
       : `${actor} stopped waiting for the claims of ${pod!.metadata.name} after ${Math.round(waited_ms)} ms; ` +
         `the timeout is ${bindTimeout_ms} ms`
   }
