@@ -66,12 +66,13 @@ it("exceeding maxUnavailable is known only if an old ReplicaSet counted more pod
   expect(withAvailable(3)).toContain("expected at least 3")
 })
 
-it("exceeding maxSurge is known if a scaled ReplicaSet had no size annotations", () => {
-  const from = (desired?: number) => new Outcomes().put(0, "deployments", deployment(3, "b", rolling, true))
-    .put(0, "replicasets", set("a", 2, desired), set("b", 1, 3))
-    .write(20_000, "update", "replicasets", set("a", 5, 3)).check("deployment.max-surge-respected")
-  expect(from()).toBe("guessed-share")
-  expect(from(3)).toContain("expected at most 3")
+it("exceeding maxSurge is known for the guessed share of a ReplicaSet without size annotations", () => {
+  const web = { ...deployment(3, "b", rolling, true), status: { replicas: 1 } }
+  const scaledTo = (size: number, desired?: number) => new Outcomes().put(0, "deployments", web)
+    .put(0, "replicasets", set("a", 2, desired), set("b", 3, 3))
+    .write(20_000, "update", "replicasets", set("a", size, 3)).check("deployment.max-surge-respected")
+  expect(scaledTo(6)).toBe("guessed-share")
+  for (const other of [scaledTo(5), scaledTo(6, 3)]) expect(other).toContain("expected at most 3")
 })
 
 it("exceeding maxSurge is known for the proportional size of shares that exceed the whole, and for no other", () => {
@@ -174,11 +175,11 @@ it("a running pod that stays Pending is known only while its container's postSta
 
 it("another container blocks a postStart hook only if it has the hook's port and hangs", () => {
   const lifecycle = { postStart: { httpGet: { path: "/", port: 8080 } } }
-  const pendingBeside = (other) => {
+  const pendingBeside = (other, main = { ports: [8080] }) => {
     const outcomes = new Outcomes().put(0, "pods", objectOf("Pod", "web", {
       spec: { nodeName: "one", containers: [{ name: "other" }, { name: "main", lifecycle }] },
       status: { phase: "Pending" } }))
-    for (const [name, program] of [["other", other], ["main", { ports: [8080] }]]) {
+    for (const [name, program] of [["other", other], ["main", main]]) {
       const identity = { podUid: "web", namespace: "default", pod: "web", name }
       const created = { type: "container.created", ...identity, program: { kind: "server", ...program } }
       outcomes.event(0, "container-runtime/one", created, name)
@@ -188,6 +189,8 @@ it("another container blocks a postStart hook only if it has the hook's port and
   }
   expect(pendingBeside({ ports: [8080], hangAfter_ms: 0 })).toBe("blocked-by-post-start-hook")
   expect(pendingBeside({ ports: [8080] })).toContain("has phase Pending")
+  expect(pendingBeside({ ports: [8080] }, { ports: [81] })).toContain("has phase Pending")
+  expect(pendingBeside({ ports: [8080] }, { ports: [81], hangAfter_ms: 0 })).toContain("has phase Pending")
   expect(pendingBeside({ ports: [81], hangAfter_ms: 0 })).toContain("has phase Pending")
 })
 

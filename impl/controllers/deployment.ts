@@ -38,8 +38,10 @@ export interface Parts extends framework.Parts {
   /** Separates the new ReplicaSet from the old ones. */
   readonly split: typeof split
   readonly rolled: typeof rolled
+  readonly scaleProportionally: typeof scaleProportionally
 }
-type SyncInput = Seen<"deployments", "replicasets", Pick<Parts, "rolled" | "split">>
+type OwnParts = Omit<Parts, keyof framework.Parts>
+type SyncInput = Seen<"deployments", "replicasets", OwnParts>
 
 class Rollout {
   readonly #sync: Sync<"deployments">
@@ -66,7 +68,7 @@ class Rollout {
       yield* this.#updatePausedCondition
       const sets = yield* this.#sets(false)
       if (spec.paused === true || isRescaled(this.#deployment, sets)) {
-        yield* this.#resize(scaleProportionally(this.#deployment, sets))
+        yield* this.#resize(this.#input.parts.scaleProportionally(this.#deployment, sets))
         if (spec.paused === true) yield* this.#pruneHistory(sets)
         return yield* this.#report(sets, false)
       }
@@ -223,7 +225,7 @@ class Rollout {
   }
 }
 
-export const controller = make<"deployments", "replicasets", Pick<Parts, "rolled" | "split">>(
+export const controller = make<"deployments", "replicasets", OwnParts>(
   "deployment-controller", {
     queue: "deployment", of: "deployments", owns: "replicasets", selector: ({ spec }) => spec.selector,
     also: {
@@ -238,5 +240,6 @@ export const controller = make<"deployments", "replicasets", Pick<Parts, "rolled
         return deployment !== undefined && !isRolling(deployment) ? [key] : []
       }
     },
-    workers: limits.workers, parts: { rolled, split }, act: (sync, input, on) => new Rollout(sync, input, on).run
+    workers: limits.workers, parts: { rolled, scaleProportionally, split },
+    act: (sync, input, on) => new Rollout(sync, input, on).run
   })

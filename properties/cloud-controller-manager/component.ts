@@ -5,6 +5,7 @@ import type { ApiObject } from "#model/kinds.ts"
 import { retry_ms_max } from "#model/limits/controllers/service.ts"
 import type { AnyWrite } from "#model/specification.ts"
 import { CloudCalls } from "#properties/cloud-controller-manager/calls.ts"
+import { retryBackoff } from "#properties/framework/exemptions.ts"
 import type { History } from "#properties/framework/history.ts"
 import { caughtUp_ms, slow } from "#properties/framework/history/bounds.ts"
 import { externalActor, writerOf } from "#properties/framework/history/clients.ts"
@@ -12,7 +13,6 @@ import type { PossibleViews } from "#properties/framework/history/possible-views
 import type { Request } from "#properties/framework/history/requests.ts"
 import type { Sync } from "#properties/framework/history/syncs.ts"
 import type { Component, Decision, Observer } from "#properties/framework/specification/component.ts"
-import { retryBackoff } from "#properties/framework/specification/watch.ts"
 
 export const cloudManager = "cloud-controller-manager"
 

@@ -6,21 +6,34 @@ import { keyOf } from "#model/kinds.ts"
 import { driverRetry_ms_max } from "#model/limits/storage.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
-import { annotationOf, boundByController, claimsOf } from "#model/objects/volume-constants.ts"
+import { annotationOf, boundByController, claimsOf, driver, provisioner } from "#model/objects/volume-constants.ts"
 import { claimBinder, volumeBinder } from "#properties/controllers/persistent-volume/component.ts"
 import { volumeFinalizers } from "#properties/framework/foreign-writes.ts"
 import { slow, sync_ms } from "#properties/framework/history/bounds.ts"
 import { committed, type History } from "#properties/framework/history.ts"
+import type { Version } from "#properties/framework/history/versioned.ts"
 import {
   always, type Exemption, leadsTo, type Property, satisfied, sharing, type Traits
 } from "#properties/framework/property.ts"
 import { allowed, prompt, settled } from "#properties/framework/specification/checks.ts"
 import { meetsRequest, namesUnusableVolume } from "#properties/storage/attachments.ts"
+import { driverBackoff, driverCall_ms, showsDriver } from "#properties/storage/driver-deadlines.ts"
 import { classNotObserved, isBoundWithoutClass } from "#properties/storage/unobserved-class.ts"
 
 const unusableVolume: Exemption = {
   name: "unusable-volume", reason: "A claim that names a missing, taken or unsuitable volume is never bound to another."
 }
+
+/** The last state of the volume that the driver has made for the claim, if it has made one. */
+const provisioned = ({ now }: History, { metadata }: Claim): Version<PersistentVolume> | undefined => {
+  const [last] = now.persistentvolumes.history(`pvc-${metadata.uid}`)
+  return last
+}
+
+/** The binder's own steps have deadlines of their own, so only the driver's step needs a short one here. */
+const awaitsDriver = (history: History, claim: Claim): boolean => showsDriver(history)
+  && annotationOf(claim, provisioner) === driver && (claim.spec.volumeName ?? "") === ""
+  && provisioned(history, claim)?.object === undefined
 
 const immediateIsBound = leadsTo({
   id: "persistent-volume.immediate-claim-bound",
@@ -28,10 +41,17 @@ const immediateIsBound = leadsTo({
   invariants: [61], each: "persistentvolumeclaims", needs: ["storageclasses"], optional: ["persistentvolumes"],
   while: (claim, { now }) => !hasDeletionTimestamp(claim) && claim.status.phase === "Pending"
     && now.storageclasses.named(claim.spec.storageClassName ?? "")?.volumeBindingMode === "Immediate",
-  unless: [{ ...unusableVolume, when: (claim, { history }) => namesUnusableVolume(history, claim) }],
-  // After several failures in a row, the driver waits for its longest backoff.
+  unless: [
+    { ...unusableVolume, when: (claim, { history }) => namesUnusableVolume(history, claim) },
+    driverBackoff("csi-provisioner", awaitsDriver)
+  ],
+  restarts: (claim, previous) => annotationOf(claim, provisioner) !== annotationOf(previous, provisioner),
+  from_ms: (claim, { history }) => provisioned(history, claim)?.at_ms ?? -Infinity,
   // The claim needs the driver and the controller manager, so the deadline runs on the clock of the whole cluster.
-  afterRecovery: true, within_ms: sync_ms + slow(driverRetry_ms_max),
+  afterRecovery: true,
+  within: "one call of the simulated driver for each ten claims; otherwise the longest back-off of a driver",
+  within_ms: (claim, { history }) =>
+    awaitsDriver(history, claim) ? driverCall_ms(history) : sync_ms + slow(driverRetry_ms_max),
   detail: () => "it is Pending, expected Bound"
 })
 

@@ -28,6 +28,11 @@ export const recentServerFault: Unless<unknown> = {
     context.history.able.lastFault_ms("servers") > -Infinity && recentFault.when(subject, context)
 }
 
+export const retryBackoff: Exemption = {
+  name: "retry-backoff",
+  reason: "After a failed attempt a component waits for a back-off before it tries again."
+}
+
 export const nameTaken: Exemption = {
   name: "name-taken",
   reason: "The object that the controller has to create has a fixed name, and another owner's object has that name."

@@ -3,42 +3,44 @@
  * be far lower. So it can grow when all should shrink. The shares of ReplicaSets that were each sized without the
  * others also add up to more than the whole. Only the largest gives up the excess, and its size may not suffice.
  */
-import { controllerOf } from "#model/controller.ts"
-import { annotationOf, isActive } from "#model/controllers/deployment/sets.ts"
-import { isOnlyScaled, sizesOf } from "#model/controllers/deployment/sizes.ts"
-import type { Line } from "#model/events.ts"
-import { keyOf } from "#model/kinds.ts"
+import { annotationOf, isActive, sum, surgeOf } from "#model/controllers/deployment/sets.ts"
+import type { View } from "#model/controllers/deployment/view.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import { deploymentController } from "#properties/controllers/deployment/component.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
 
-const hasNoBasis = (set: ReplicaSet | undefined): boolean =>
-  set !== undefined && isActive(set) && (annotationOf(set, "max-replicas") ?? 0) < set.spec.replicas
-
-const hasProportionalSize = ({ metadata, spec }: ReplicaSet, line: Line, history: History): boolean => {
-  const decision = deploymentController.observer(history).decisionAt(line)
-  if (decision === undefined || !("write" in decision)) return false
-  const isPlanned = decision.someView(
-    ({ deployment, sets }) =>
-      isOnlyScaled(deployment, sets) && sizesOf(deployment, sets).get(metadata.uid)?.[0] === spec.replicas
-  )
-  return isPlanned === true
+/** True if the written size is the ReplicaSet's share, and the shares exceed the limit even without the largest. */
+export const isExcessiveShare = (
+  { deployment, sets }: Pick<View, "deployment" | "sets">,
+  written: ReplicaSet
+): boolean => {
+  const limit = deployment.spec.replicas + surgeOf(deployment)
+  const shareOf = (set: ReplicaSet): number => {
+    const total = annotationOf(set, "max-replicas") || (deployment.status.replicas ?? 0)
+    return total === 0 ? set.spec.replicas : Math.round((set.spec.replicas * limit) / total)
+  }
+  const active = sets.filter(isActive)
+  const own = active.find(({ metadata }) => metadata.uid === written.metadata.uid)
+  if (own === undefined || written.spec.replicas !== shareOf(own)) return false
+  const sizes = active.map(({ spec }) => spec.replicas)
+  if (sum(sizes) <= limit) return false
+  const largest = active.filter((set) => set !== own && set.spec.replicas === Math.max(...sizes))
+  return largest.some((set) => sum(active.map(shareOf)) - shareOf(set) > limit)
 }
 
 const cause = ({ line }: Finding, history: History): boolean => {
   const write = line && committed(line, "replicasets")
-  if (write?.type !== "object.updated" || !isActive(write.previous)) return false
-  if (hasProportionalSize(write.object, line!, history)) return true
-  const views = history.views.of(line!)
-  const sets = history.now.replicasets.by("owner", controllerOf(write.object)?.uid ?? "")
-  return sets.length > 1 && sets.some((set) => views.versions("replicasets", keyOf(set)).some(hasNoBasis))
+  if (write?.type !== "object.updated") return false
+  const decision = deploymentController.observer(history).decisionAt(line!)
+  if (decision === undefined || !("write" in decision)) return false
+  return decision.someView((view) => isExcessiveShare(view, write.object)) === true
 }
 
 export const guessedShare: KnownDefect = {
   name: "guessed-share",
   says: "scaling a Deployment exceeds maxSurge, because its ReplicaSets' shares come from stale totals",
-  requires: "The new size is the proportional one, or an active ReplicaSet has no `max-replicas` or exceeds it",
+  requires: "The new size is the ReplicaSet's share, and the shares of all but the largest already exceed the limit",
   source: "pkg/controller/deployment/util/deployment_util.go getReplicaSetFraction",
   scenario: "examples/known-defects/guessed-share.scenario.yaml",
   isSimulated: true,

@@ -2,14 +2,20 @@
  * Kubernetes estimates the latest scheduled time from the interval between two times. With an irregular schedule the
  * estimate can lie after all the times that have passed.
  */
-import { latestTime } from "#model/controllers/cron-job/rules.ts"
 import type { CronJob } from "#model/objects/cron-job.ts"
-import { scheduleOf } from "#model/objects/cron-schedule.ts"
+import { type Schedule, scheduleOf } from "#model/objects/cron-schedule.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { openSince_ms } from "#properties/controllers/cron-job/schedule.ts"
 import type { History } from "#properties/framework/history.ts"
 import { caughtUp_ms, sync_ms, unable_max_ms } from "#properties/framework/history/bounds.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
+
+/** True if the schedule has no time in the last two intervals, each as long as the one between its first two times. */
+const hasLongerGap = (next: Schedule, first_ms: number, wall_ms: number): boolean => {
+  const interval_ms = next(first_ms) - first_ms
+  const intervals = Math.floor((wall_ms - first_ms) / interval_ms)
+  return intervals > 0 && next(first_ms + (intervals - 1) * interval_ms) > wall_ms
+}
 
 /** True if Kubernetes finds no due time, although a scheduled one had passed when the controller could act on it. */
 const isOverlooked = ({ epoch_ms, at_ms, faultFree }: History, cronJob: CronJob, open_ms: number): boolean => {
@@ -22,7 +28,7 @@ const isOverlooked = ({ epoch_ms, at_ms, faultFree }: History, cronJob: CronJob,
   return (
     next(last_ms) <= synced_ms &&
     next(synced_ms) > epoch_ms + at_ms - caughtUp_ms &&
-    latestTime(next, last_ms, synced_ms) === undefined
+    hasLongerGap(next, next(last_ms), synced_ms)
   )
 }
 

@@ -29,3 +29,26 @@ it("no property imports a known defect", () => {
   expect(sources.length).toBeGreaterThan(100)
   expect(sources.filter((file) => readFileSync(file, "utf8").includes("#properties/known-defects"))).toEqual([])
 })
+
+/** What a cause may take from the modules that decide a component's writes. */
+const permitted = {
+  // Each of these reads a field or two.
+  accessors: ["availableOf", "foregroundFinalizer", "hasFailed", "isDeletedWith", "mayPreempt", "needsScale"],
+  // These causes require that the rules hold in an earlier view, or for all other objects. They exempt nothing by them.
+  "moved-slice-proxied": ["wrongChecks", "wrongRules"],
+  "taint-not-synced": ["due", "wrongCount"]
+}
+
+// The model and the simulator can share an error. A cause that calls the wrong rule would then exempt the violation.
+it("no cause calls a rule of the model", () => {
+  const fromRules = /^import \{([^}]*)\} from "#model\/[^"]*\b(?:rules|decision|due|sizes|bounds)\.ts"/gm
+  const calls = globSync("properties/known-defects/**/*.ts", { exclude: ["**/*.test.ts"] }).flatMap((file) =>
+    [...readFileSync(file, "utf8").matchAll(fromRules)]
+      .flatMap(([, names]) => names.split(",").map((name) => name.trim()))
+      .map((name) => ({ defect: basename(file, ".ts"), name }))
+  )
+  expect(calls.length).toBeGreaterThan(0)
+  const isPermitted = ({ defect, name }) =>
+    name.startsWith("type ") || [...permitted.accessors, ...(permitted[defect] ?? [])].includes(name)
+  expect(calls.filter((call) => !isPermitted(call))).toEqual([])
+})

@@ -4,8 +4,7 @@
  * because it already has the right size; with several, because only a rolling update scales proportionally
  * (isScalingEvent and scale in sync.go).
  */
-import { unscaled } from "#model/controllers/deployment/decision.ts"
-import { isOnlyScaled, sizesOf } from "#model/controllers/deployment/sizes.ts"
+import { annotationOf, isActive, isRolling, newSetOf } from "#model/controllers/deployment/sets.ts"
 import { viewIn } from "#model/controllers/deployment/view.ts"
 import type { History } from "#properties/framework/history.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
@@ -14,8 +13,18 @@ import { type Finding, type KnownDefect, objectOf } from "#properties/framework/
 const cause = (finding: Finding, history: History): boolean => {
   const deployment = objectOf(finding, history, "deployments")
   if (deployment === undefined) return false
-  const view = viewIn(history.now, deployment)
-  return isOnlyScaled(deployment, view.sets) && unscaled(view, sizesOf(deployment, view.sets)) === undefined
+  const { replicas } = deployment.spec
+  const { sets } = viewIn(history.now, deployment)
+  const active = sets.filter(isActive)
+  if (active.every((set) => (annotationOf(set, "desired-replicas") ?? replicas) === replicas)) return false
+  if (active.length === 1) return active[0]!.spec.replicas === replicas
+  // Once the new ReplicaSet is saturated, scaling removes the old ones under either strategy.
+  const current = newSetOf(deployment, sets)
+  const isSaturated =
+    current?.spec.replicas === replicas &&
+    annotationOf(current, "desired-replicas") === replicas &&
+    (current.status.availableReplicas ?? 0) === replicas
+  return !isRolling(deployment) && !isSaturated
 }
 
 export const stuckInScaling: KnownDefect = {

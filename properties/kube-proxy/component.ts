@@ -11,6 +11,7 @@ import { minSyncPeriod_ms, syncPeriod_ms } from "#model/limits/kube-proxy.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { ServiceRule } from "#model/objects/service-rule.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
+import { retryBackoff } from "#properties/framework/exemptions.ts"
 import { machineOf } from "#properties/framework/faults.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { slow } from "#properties/framework/history/bounds.ts"
@@ -18,7 +19,6 @@ import type { Stored } from "#properties/framework/history/store.ts"
 import { latestOf, type View as Versions } from "#properties/framework/history/versioned.ts"
 import type { Decision } from "#properties/framework/specification/component.ts"
 import { nodeComponent, type NodeObserver } from "#properties/framework/specification/node-component.ts"
-import { retryBackoff } from "#properties/framework/specification/watch.ts"
 
 const reads = ["services", "endpointslices"] as const
 const memoryLost = ["machine.powerLost", "machine.panicked", "machine.reset", "machine.poweredOff"] as const

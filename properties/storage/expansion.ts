@@ -5,6 +5,7 @@ import { annotationOf, driver, provisionedBy } from "#model/objects/volume-const
 import { capacity_bytes, covers, isExpanding } from "#model/storage/expansion.ts"
 import { slow } from "#properties/framework/history/bounds.ts"
 import { always, leadsTo, type Property, sometimes } from "#properties/framework/property.ts"
+import { driverBackoff, driverCall_ms, showsDriver } from "#properties/storage/driver-deadlines.ts"
 
 const isResized = (claim: PersistentVolumeClaim, { previous }: { readonly previous: PersistentVolumeClaim }): boolean =>
   previous.status.phase === "Bound" &&
@@ -38,9 +39,14 @@ export const expansion: ReadonlyArray<Property> = [
       )
     },
     related: { persistentvolumes: ({ spec }, { now }) => [now.persistentvolumeclaims.get(spec.claimRef?.uid ?? "")] },
-    // The storage system may fail to respond several times in a row.
+    // A second expansion may be requested while the first is under way.
+    restarts: (claim, previous) =>
+      claim.spec.resources.requests["storage"] !== previous.spec.resources.requests["storage"],
+    unless: [driverBackoff("csi-resizer", showsDriver)],
     afterRecovery: true,
-    within_ms: 4 * storageTimeout_ms + 2 * slow(driverRetry_ms_max),
+    within: "two calls of the simulated driver for each ten claims; otherwise two of a driver's longest back-offs",
+    within_ms: (_, { history }) =>
+      showsDriver(history) ? 2 * driverCall_ms(history) : 4 * storageTimeout_ms + 2 * slow(driverRetry_ms_max),
     detail: ({ spec, status }) =>
       `it requests ${spec.resources.requests["storage"]} and has ${status.capacity?.["storage"]}`
   }),

@@ -9,12 +9,12 @@ import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import { failedPodBackoff_max_ms, failedPodBackoff_ms } from "#model/limits/controllers/daemon-set.ts"
 import type { DaemonSet } from "#properties/controllers/daemon-set/pods.ts"
+import { retryBackoff } from "#properties/framework/exemptions.ts"
 import type { History, Part } from "#properties/framework/history.ts"
 import { slow } from "#properties/framework/history/bounds.ts"
 import { externalActor } from "#properties/framework/history/clients.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
 import type { Postponement } from "#properties/framework/specification/component.ts"
-import { retryBackoff } from "#properties/framework/specification/watch.ts"
 
 const queue = "daemonset"
 

@@ -17,6 +17,7 @@ import { objectsOf } from "#properties/controller/description.ts"
 import { missedByRelist } from "#properties/controller/missed.ts"
 import { OwnerGraph, ownersOf } from "#properties/controllers/garbage-collector/graph.ts"
 import { CollectorViews } from "#properties/controllers/garbage-collector/views.ts"
+import { retryBackoff } from "#properties/framework/exemptions.ts"
 import { type History, isChange } from "#properties/framework/history.ts"
 import { caughtUp_ms, slow } from "#properties/framework/history/bounds.ts"
 import { resourcesIn, type Stored } from "#properties/framework/history/store.ts"
@@ -24,7 +25,6 @@ import { obstacleUnknown } from "#properties/framework/obstacles/coverage.ts"
 import { liveIn } from "#properties/framework/specification/cached.ts"
 import type { Component, Decision, Observer, Postponement } from "#properties/framework/specification/component.ts"
 import { afterFailedReads, awaitsResync } from "#properties/framework/specification/waits.ts"
-import { retryBackoff } from "#properties/framework/specification/watch.ts"
 
 const queues = ["garbage_collector_attempt_to_delete", "garbage_collector_attempt_to_orphan"] as const
 const discovery_ms = 30_000 // syncPeriod; cmd/kube-controller-manager/app/core.go, v1.36

@@ -17,13 +17,13 @@ import { revisionsWithTemplate } from "#properties/controller/revisions.ts"
 import { blockedSync, claimTerminating } from "#properties/controllers/stateful-set/blocked.ts"
 import { claimKeys } from "#properties/controllers/stateful-set/claims.ts"
 import { isUp, nameOf, setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
+import { retryBackoff } from "#properties/framework/exemptions.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { writerOf } from "#properties/framework/history/clients.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
 import { isNamespaceTerminating, namespaceTerminating } from "#properties/framework/obstacles/creation.ts"
 import { cachedComponent, type Commit, type Origin } from "#properties/framework/specification/cached.ts"
 import type { Component, Postponement } from "#properties/framework/specification/component.ts"
-import { retryBackoff } from "#properties/framework/specification/watch.ts"
 
 /** The API server itself removes a pod at once if it has finished or has no node. */
 export const isForced = (pod: Pod): boolean =>

@@ -4,6 +4,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { backoff_ms } from "#model/work-queue.ts"
+import { slow } from "#properties/framework/history/bounds.ts"
 import { ValueHistory } from "#properties/framework/history/value-history.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
 
@@ -12,12 +13,14 @@ export class Backoffs {
   readonly #moment: Moment
   /** By process, then by "<queue>:<key>". */
   readonly #byProcess = new Map<string, Map<string, ValueHistory<number>>>()
+  /** By "<queue>:<key>": when the back-off after its latest failure ends, in whichever process. */
+  readonly #ends_ms = new Map<string, ValueHistory<number>>()
 
   constructor(moment: Moment) {
     this.#moment = moment
   }
 
-  onEvent({ actor, entity, event, seq }: Line): void {
+  onEvent({ actor, at_ms, entity, event, seq }: Line): void {
     if (event.type === "process.crashed" || event.type === "process.stopped") {
       for (const key of this.#byProcess.get(event.process)?.values() ?? []) if (key.newest > 0) key.set(seq, 0)
     } else if (event.type === "retry.postponed") {
@@ -26,7 +29,15 @@ export class Backoffs {
       let key = keys.get(entity)
       if (key === undefined) keys.set(entity, key = new ValueHistory(0))
       key.set(seq, backoff_ms(entity.slice(0, entity.indexOf(":")), event.failures))
+      const end = this.#ends_ms.get(entity) ?? new ValueHistory(-Infinity)
+      this.#ends_ms.set(entity, end)
+      end.set(seq, at_ms + slow(key.newest))
     } else this.#byProcess.get(actor)?.get(entity)?.set(seq, 0)
+  }
+
+  /** When the back-off after the key's latest failure ends, or ended. -Infinity if no sync has failed. */
+  end_ms(queue: string, key: string): number {
+    return this.#ends_ms.get(`${queue}:${key}`)?.at(this.#moment) ?? -Infinity
   }
 
   /** The delay after the key's latest failure; 0 if its latest sync succeeded. */

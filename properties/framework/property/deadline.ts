@@ -1,10 +1,10 @@
 /** Decides whether an obligation is overdue. Every relaxation of a deadline is applied here, and nowhere else. */
+import { retryBackoff } from "#properties/framework/exemptions.ts"
 import { caughtUp_ms, unable_max_ms } from "#properties/framework/history/bounds.ts"
 import type { History } from "#properties/framework/history.ts"
 import type { Exemption, Obligation } from "#properties/framework/property/kinds.ts"
 import type { Traits } from "#properties/framework/property/traits.ts"
 
-const retryBackoff: Exemption = { name: "retry-backoff" }
 /** The responsible component had no leader, was paused, or had no working informers. */
 const unable: Exemption = { name: "unable-to-work", atMost_ms: unable_max_ms }
 /** The component was unable to work, or busy with other requests. */

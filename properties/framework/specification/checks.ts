@@ -6,6 +6,7 @@ import { differenceText } from "#model/difference.ts"
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { type AnyWrite, conditionsOf, stateCondition } from "#model/specification.ts"
+import { retryBackoff } from "#properties/framework/exemptions.ts"
 import type { History } from "#properties/framework/history.ts"
 import { viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { reaction_ms } from "#properties/framework/history/deadlines.ts"
@@ -31,13 +32,7 @@ import type { Deadlines, Item } from "#properties/framework/specification/deadli
 import type { Explained } from "#properties/framework/specification/explanation.ts"
 import { inOneLine, mismatchOfWork, mismatchOfWrite } from "#properties/framework/specification/mismatches.ts"
 import { needless } from "#properties/framework/specification/needless-writes.ts"
-import {
-  deadlineOf_ms,
-  retryBackoff,
-  type Verdict,
-  type Watch,
-  watchOf
-} from "#properties/framework/specification/watch.ts"
+import { deadlineOf_ms, type Verdict, type Watch, watchOf } from "#properties/framework/specification/watch.ts"
 
 export interface Claim {
   readonly id: string

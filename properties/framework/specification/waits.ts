@@ -1,8 +1,8 @@
 /** What several controllers may wait for before their deadline begins. */
+import { retryBackoff } from "#properties/framework/exemptions.ts"
 import type { History } from "#properties/framework/history.ts"
 import type { Exemption } from "#properties/framework/property/kinds.ts"
 import type { Postponement } from "#properties/framework/specification/component.ts"
-import { retryBackoff } from "#properties/framework/specification/watch.ts"
 
 export const awaitsResync: Exemption = {
   name: "awaits-resync",

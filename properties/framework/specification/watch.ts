@@ -5,6 +5,7 @@
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { type AnyWrite, conditionsFor, stateCondition, type Unmet, unmetBy, type Work } from "#model/specification.ts"
+import { retryBackoff } from "#properties/framework/exemptions.ts"
 import { type History, isChange, type Part } from "#properties/framework/history.ts"
 import { caughtUp_ms, slow, viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { kindOfWriter, writerOf } from "#properties/framework/history/clients.ts"
@@ -37,10 +38,6 @@ export interface Verdict {
   readonly done: ReadonlyMap<Deadlines, ReadonlyArray<string> | undefined>
 }
 
-export const retryBackoff: Exemption = {
-  name: "retry-backoff",
-  reason: "After a failed attempt a component waits for a back-off before it tries again."
-}
 const noView: ReadonlyArray<Unmet> = [
   { condition: "hasSubject", requires: "the object for which it writes is in its informer cache" }
 ]

@@ -1,0 +1,12 @@
+import { expect, it } from "vitest"
+import { properties } from "#properties/all.ts"
+import { nearMisses } from "#properties/harness/dev/strength/near-misses.ts"
+import { run } from "#properties/harness/engine/run.ts"
+
+const only = (id) => properties.filter((property) => property.id === id)
+
+it.each(nearMisses)("$allowance does not cover that $behaviour", ({ input, parts, violates }) => {
+  const options = { properties: only(violates), waitsFor: only("cluster.quiesces") }
+  expect(run(input(), options).broken?.message).toBeUndefined()
+  expect(run(input(), { ...options, parts }).broken?.id).toBe(violates)
+})
