@@ -88,6 +88,19 @@ export const probes: ReadonlyArray<Situation> = [
     { ...sick, sickFor_ms: 1_500 },
     stoppedAfter(20_000)
   ),
+  // These two failures last just under two periods, and just over three.
+  probed(
+    "A liveness probe fails twice, which is once less than its default threshold",
+    { livenessProbe: probe({ periodSeconds: 5 }) },
+    { ...sick, sickFor_ms: 9_800 },
+    readyAfter(0)
+  ),
+  probed(
+    "A liveness probe fails three times, which is its default threshold",
+    { livenessProbe: probe({ periodSeconds: 5 }) },
+    { ...sick, sickFor_ms: 15_200 },
+    stoppedAfter(30_000)
+  ),
   probed("A liveness probe times out", { livenessProbe: probe() }, { hangAfter_ms: 20_000 }, stoppedAfter(22_000)),
   probed(
     "A liveness probe gets a slow response within its timeout",
