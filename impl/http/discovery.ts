@@ -23,7 +23,7 @@ export interface Subresource {
   readonly kind?: GroupVersionKind
 }
 
-const serverVersion = {
+export const serverVersion = {
   major: "1", minor: "36", emulationMajor: "1", emulationMinor: "36", minCompatibilityMajor: "1",
   minCompatibilityMinor: "35", gitVersion: "v1.36.3", gitCommit: "", gitTreeState: "clean",
   buildDate: "1970-01-01T00:00:00Z", goVersion: "go1.26.8", compiler: "gc", platform: "linux/amd64"

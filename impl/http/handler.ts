@@ -23,6 +23,7 @@ import { openApiV2 } from "#impl/http/openapi/v2.ts"
 import { inKeyOrder, Paging, withoutToken } from "#impl/http/pages.ts"
 import { targetOf } from "#impl/http/paths.ts"
 import { podMetricsAt } from "#impl/http/pod-metrics.ts"
+import { serverMetricsAt } from "#impl/http/server-metrics.ts"
 import { encodeProtobuf, encodeWatchEvent } from "#impl/http/protobuf/encode.ts"
 import { invalidRequest, notAcceptable, Refusal } from "#impl/http/refusals.ts"
 import { requestOf } from "#impl/http/requests.ts"
@@ -70,6 +71,7 @@ class Exchange {
     const call: Call = { backend: this.#backend, user, client, method, path, query, signal: closed.signal,
       body: async () => decodeBody(await readBody(this.#request), mediaTypeOf(headers["content-type"])) }
     const reply = access.answer(call) ?? logAt(call, this.#backend.programs) ?? execAt(call, headers)
+      ?? serverMetricsAt(call)
     if (reply !== undefined) return this.#reply(await reply)
     if (path === "/openapi/v2") return this.#openApiV2()
     const { as, mediaType } = negotiate(headers.accept)
