@@ -47,7 +47,8 @@ const exitCode = (exit: Exit.Exit<void, unknown>): number => {
 const requireSeparator = ([name = "", ...rest]: ReadonlyArray<string>): Effect.Effect<void, BadInput> => {
   const own = rest.includes("--") ? rest.slice(0, rest.indexOf("--")) : rest
   const first = own.find((word, i) => !word.startsWith("-") && !/^-[^=]+$/.test(own[i - 1] ?? ""))
-  return !["check", "serve", "envtest"].includes(name) || first === undefined ? Effect.void : Effect.fail(new BadInput(
+  const takesCommand = ["check", "serve", "envtest", "e2e"].includes(name)
+  return !takesCommand || first === undefined ? Effect.void : Effect.fail(new BadInput(
     { message: `unexpected argument "${first}": a command goes after --, as in plimsoll ${name} -- ${first} …` }))
 }
 

@@ -8,6 +8,7 @@ import {
 import { componentFlags } from "#properties/harness/component/flags.ts"
 import { controllerFlags } from "#properties/harness/controller/flags.ts"
 import { crashFlags } from "#properties/harness/engine/campaign/mode/crash-each-write/flags.ts"
+import { e2eFlags } from "#properties/harness/controller/e2e/flags.ts"
 import { envtestFlags } from "#properties/harness/serve/envtest/flags.ts"
 import { historyFlags } from "#properties/harness/judge/history/flags.ts"
 import { judgeFlags } from "#properties/harness/judge/flags.ts"
@@ -157,6 +158,13 @@ export const envtest: Mode = mode({
   title: "A test suite",
   flags: envtestFlags,
   run: async (flags, context) => (await import("#properties/harness/serve/envtest/run.ts")).runSuite(flags, context)
+})
+
+export const e2e: Mode = mode({
+  name: "e2e",
+  title: "A controller's end-to-end tests",
+  flags: e2eFlags,
+  run: async (flags, context) => (await import("#properties/harness/controller/e2e/run.ts")).runTests(flags, context)
 })
 
 export const judge: Mode = mode({

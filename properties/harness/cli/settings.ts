@@ -1,7 +1,7 @@
-/** Completes a command line of `check` from plimsoll.yaml. */
+/** Completes a command line of `check` or `e2e` from plimsoll.yaml. */
 import { existsSync } from "node:fs"
 import { type Given, givenIn, selectedMode } from "#properties/harness/cli/mode-flags.ts"
-import { controller, manifests } from "#properties/harness/cli/modes.ts"
+import { controller, e2e, manifests } from "#properties/harness/cli/modes.ts"
 import type { Mode } from "#properties/harness/engine/mode/mode.ts"
 import { reportFlags } from "#properties/harness/engine/mode/shared-flags.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
@@ -19,7 +19,7 @@ const namesInput = (given: Given): boolean => "filename" in given || "kustomize"
 
 /** A flag replaces its setting. The check of a controller reads none of the flags. Rejects with BadInput. */
 export const withSettings = async (given: Given, modes: ReadonlyArray<Mode>): Promise<Given> => {
-  if (selectedMode(modes, given) === controller)
+  if ([controller, e2e].includes(selectedMode(modes, given)))
     return hasDefaultFile(given) ? { config: defaultFile, ...given } : given
   const mayCheckManifests =
     selectedMode(modes, given) === manifests ||

@@ -74,6 +74,12 @@ export const verdictCommands: ReadonlyArray<VerdictCommand> = [
     }
   },
   {
+    name: "e2e",
+    description: "Install your controller in the simulated cluster, run its end-to-end tests there, and check both",
+    modes: [modes.e2e],
+    withSettings
+  },
+  {
     name: "judge",
     description: "Check a real cluster's recordings, audit logs or kubectl output, or a trace",
     modes: [modes.judge, modes.history],

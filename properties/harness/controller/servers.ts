@@ -11,6 +11,8 @@ import { defaultWorld, type GivenServer, type WorldPlan } from "#properties/harn
 import { temporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 
+type WorldFlags = Pick<ControllerFlags, "config" | "world">
+
 const withCommand = (
   server: GivenServer,
   config: string,
@@ -29,7 +31,7 @@ const withCommand = (
   })
 
 /** Throws BadInput. */
-export const givenWorld = ({ config, world: name = defaultWorld.name }: ControllerFlags): WorldPlan => ({
+export const givenWorld = ({ config, world: name = defaultWorld.name }: WorldFlags): WorldPlan => ({
   ...defaultWorld,
   ...(config !== undefined && readSettings(config).world),
   name
@@ -38,7 +40,7 @@ export const givenWorld = ({ config, world: name = defaultWorld.name }: Controll
 /** In real time a controller has the host's network, and no server of the settings runs. */
 export const withBuiltServers = (
   world: WorldPlan,
-  { config }: ControllerFlags,
+  { config }: WorldFlags,
   program: Program,
   context: ModeContext
 ): Effect.Effect<WorldPlan, BadInput, Scope.Scope> => {

@@ -11,6 +11,8 @@ import { type ObjectRef, refText } from "#properties/framework/object-ref.ts"
 import { operatorSentences } from "#properties/operator.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
+type Waiving = Pick<ControllerInput, "shipped" | "waivers">
+
 interface Concerning {
   readonly id: string
   readonly objects: ReadonlyArray<ObjectRef>
@@ -23,11 +25,11 @@ export interface Waived {
 }
 
 /** One file may have the waivers of `check -f` too. */
-const ownWaivers = ({ waivers }: ControllerInput): ReadonlyArray<Waiver> =>
+const ownWaivers = ({ waivers }: Waiving): ReadonlyArray<Waiver> =>
   waivers.filter(({ property }) => /^(operator|controller|client)\./.test(property))
 
 /** Throws BadInput. */
-export const checkWaivers = (input: ControllerInput): void => {
+export const checkWaivers = (input: Waiving): void => {
   const ids = Object.keys(operatorSentences)
   const unknown = ownWaivers(input).find(({ property }) => property.startsWith("operator.") && !ids.includes(property))
   if (unknown === undefined) return
@@ -37,7 +39,7 @@ export const checkWaivers = (input: ControllerInput): void => {
 }
 
 /** A waiver names an object of the finding. One on the controller's Deployment covers every object. */
-export const waiverFor = (input: ControllerInput, { id, objects }: Concerning): Waiver | undefined => {
+export const waiverFor = (input: Waiving, { id, objects }: Concerning): Waiver | undefined => {
   const subjects = [...objects.map(refText), "the cluster", input.shipped && subjectOf(input.shipped.workload)]
   return ownWaivers(input).find(({ object, property }) => property === id && subjects.includes(object))
 }

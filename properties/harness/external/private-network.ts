@@ -52,7 +52,7 @@ export class PrivateNetwork {
       for (const [id, receive] of this.#waiting) receive({ id, error: "the private network has ended" }, undefined)
     })
     this.webhookAgent.createConnection = (options, done) => {
-      this.#ask<Socket>(Number(options.port)).then(
+      this.connect(Number(options.port)).then(
         (socket) => done!(null, connectTls({ ...(options as ConnectionOptions), socket })),
         (error: Error) => done!(error, undefined!)
       )
@@ -69,6 +69,11 @@ export class PrivateNetwork {
   /** A listener on a free loopback port of the namespace. */
   listen(): Promise<Server> {
     return this.#ask<Server>(undefined)
+  }
+
+  /** A connection to a loopback port of the namespace. */
+  connect(port: number): Promise<Socket> {
+    return this.#ask<Socket>(port)
   }
 
   /** Asks for a connection to the port, or without a port for a listener. */

@@ -13,7 +13,7 @@ const attempts_max = 5
 
 /** An object that the cluster has by itself is patched. Throws BadInput with the place in the manifests. */
 export const createObjects = async (
-  cluster: LiveCluster, { application, sources }: Prepared, hasNodes: boolean
+  cluster: LiveCluster, { application, sources }: Prepared, hasNodes: boolean, objects = application.objects
 ): Promise<void> => {
   const definitions = application.objects.filter(isDefinition)
   const refusalOf = async (request: object) => {
@@ -21,7 +21,7 @@ export const createObjects = async (
     return result.type === "object" ? undefined
       : result.type === "status" ? result.status : { code: 503, reason: "", message: "the API server did not answer" }
   }
-  for (const object of application.objects) {
+  for (const object of objects) {
     const [{ name, namespace = "" }, source] = [object.metadata, sources.get(subjectOf(object))]
     if (object.kind === "StorageClass" && source === undefined && !hasNodes) continue
     const target = { resource: locate(object.apiVersion, object.kind, definitions)!.resource, namespace }

@@ -29,6 +29,8 @@ export class RandomFaults {
   readonly backend: Backend
   /** By type. */
   readonly counts: Partial<Record<ServedFaultType, number>> = {}
+  /** No fault begins while this is true. */
+  isSuspended = false
   readonly #options: RandomFaultOptions
   readonly #interceptor: Interceptor
   readonly #stream: ReturnType<Chance["stream"]>
@@ -48,6 +50,11 @@ export class RandomFaults {
     } })
   }
 
+  /** True while a lasting fault is in force. */
+  get isBusy(): boolean {
+    return this.#isBusy
+  }
+
   #pick<A>(items: ReadonlyArray<A>): A | undefined {
     return items.length === 0 ? undefined : items[this.#stream.below(items.length)]
   }
@@ -64,6 +71,7 @@ export class RandomFaults {
 
   async #onWrite(write: Mutation, forward: () => Promise<CallResult>, agent: string): Promise<CallResult> {
     const { cluster, controller, rate, say, types } = this.#options
+    if (this.isSuspended) return forward()
     if (this.#isBusy || !this.#isSelected(write, agent) || this.#stream.unit() >= rate) return forward()
     const type = this.#pick(types.filter((one) => (one !== "namesake" || write.verb === "delete")
       && (one !== "lose-lease" || controller!.leaseDuration_ms > 0)))

@@ -75,7 +75,8 @@ const parentEnded: Effect.Effect<void> = Effect.gen(function* () {
   while (process.ppid === parent) yield* Effect.sleep(parentCheck_ms)
 })
 
-const finish = async (
+/** Lets the cluster settle, and writes the trace. */
+export const finishSession = async (
   cluster: LiveCluster, files: SessionFiles, properties: string | undefined, signal: AbortSignal | undefined
 ): Promise<Session> => {
   const { cases, input, released, replacedCases, result } = await cluster.finish(signal)
@@ -111,7 +112,7 @@ const controllerOf = (
   return controller
 }
 
-const openFiles = (out: string, input: RunInput): SessionFiles => {
+export const openFiles = (out: string, input: RunInput): SessionFiles => {
   try {
     return new SessionFiles(out, reserveName(out), input, warn)
   } catch (error) {
@@ -164,6 +165,6 @@ export const runSession = async (options: SessionOptions): Promise<Session> => {
   preferSmallHeap()
   probeDirectory(options.out)
   const { cluster, faults, files, hasStarted } = await Effect.runPromise(serveClients(options))
-  const session = await finish(cluster, files, options.properties, hasStarted ? undefined : options.signal)
+  const session = await finishSession(cluster, files, options.properties, hasStarted ? undefined : options.signal)
   return { ...session, ...faults && { faults: faults.counts } }
 }

@@ -63,19 +63,38 @@ const storeWith = (...bugs) => ({
   command: [process.execPath, packageFile("properties/testing/small-store.ts"), "{port}", "{data}", ...bugs]
 })
 
+const ownTests = {
+  name: "e2e held",
+  args: [
+    "e2e",
+    "-f",
+    "widget.yaml",
+    "--cluster",
+    "cluster.yaml",
+    "--controller",
+    `"${process.execPath}" controller.cjs`
+  ],
+  command: [
+    "sh",
+    "-c",
+    "kubectl wait --for=create secret/first && kubectl delete secret first && kubectl wait --for=create secret/first"
+  ]
+}
+
 const withVerdict = [
   ...invocations.filter(givesVerdict),
   searchOf("broken.yaml"),
   searchOf("fixed.yaml"),
   designOf("broken"),
   designOf("fixed"),
+  ownTests,
   storeWith(),
   storeWith("deletes-twice")
 ]
 
 /** Only the user's application or expectation can be at fault in these runs. */
 const isOfCorrectCluster = ({ name }) =>
-  /^(campaign|openb|manifests|controller|component|scenario|serve|envtest) /.test(name)
+  /^(campaign|openb|manifests|controller|component|scenario|serve|envtest|e2e) /.test(name)
 
 const expectJudgeToHold = async (directory) => {
   const traces = globSync("plimsoll-out/**/*.ndjson", { cwd: directory }).filter(

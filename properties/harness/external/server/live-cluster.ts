@@ -12,6 +12,7 @@ import { type ApiResource, builtInApiResource, customApiResources } from "#impl/
 import type { Backend, UnservedList } from "#impl/http/backend.ts"
 import { callWebhook } from "#impl/http/webhook-client.ts"
 import type { Request } from "#impl/ports/api.ts"
+import type { WebhookAnswer, WebhookCall } from "#impl/ports/webhooks.ts"
 import type { Line } from "#model/events.ts"
 import { Fault } from "#model/events/faults.ts"
 import type { OperatorEvent } from "#model/events/operator.ts"
@@ -79,6 +80,8 @@ export interface LiveOptions {
   readonly simulation?: Simulation | undefined
   readonly webhookPorts?: Backend["webhookPorts"]
   readonly webhookAgent?: Backend["webhookAgent"]
+  /** A call of a webhook waits for the returned promise, if there is one. */
+  readonly beforeWebhook?: () => Promise<unknown> | undefined
   readonly files: Pick<SessionFiles, "addEvent" | "addInput" | "flush">
   readonly onViolation: (broken: Broken) => void
   /** The session cannot go on. */
@@ -147,7 +150,7 @@ export class LiveCluster implements Backend {
         this.#noteWatch(id, false)
       }),
       relayed: (...message) => this.#outgoing.push(() => this.relayListeners.forEach((listen) => listen(...message))),
-      called: (id, call) => this.#outgoing.push(() => void callWebhook(call, this).then((answer) =>
+      called: (id, call) => this.#outgoing.push(() => void this.#callWebhook(call).then((answer) =>
         this.#tick({ type: "webhook", at_ms: this.#readClock(), id, answer })))
     }
     this.#run.advanceTo(this.#now_ms = bootOf(options.input))
@@ -318,6 +321,7 @@ export class LiveCluster implements Backend {
 
   /** Lets simulated time pass without waiting. */
   async advance(by_ms: number): Promise<void> {
+    this.host?.clock.lead(by_ms)
     if (this.clock.isVirtual) return void await this.clock.until(() => !this.#isOpen, by_ms)
     for (let left_ms = by_ms; left_ms > 0 && this.#isOpen; left_ms -= catchUp_max_ms) {
       this.#zero_ms -= Math.min(left_ms, catchUp_max_ms)
@@ -351,6 +355,10 @@ export class LiveCluster implements Backend {
     const input = decodeRunInput({ ...this.#run.input, ...end, ...until, external: this.#run.external!.inputs })
     return { input, result, released: this.#run.released,
       cases: this.#run.cases(), replacedCases: this.#run.replacedCases }
+  }
+
+  #callWebhook(call: WebhookCall): Promise<WebhookAnswer> {
+    return this.#options.beforeWebhook?.()?.then(() => callWebhook(call, this)) ?? callWebhook(call, this)
   }
 
   #noteWatch(id: number, isOpen: boolean): void {

@@ -2,6 +2,7 @@
  * Virtual time. One thing happens at a time, in a fixed order, and the clock moves to the next timer only when neither
  * Node nor a process has work left. So the host's speed decides nothing.
  */
+import { setTimeout as sleep } from "node:timers/promises"
 import type { Clock } from "#properties/harness/external/server/clock.ts"
 
 /** A process that runs only in its turns. */
@@ -26,6 +27,8 @@ interface Waiter {
 const immediates_max = 64
 /** Node handles signals after this many steps at the latest. */
 const stepsPerYield = 4_096
+/** A paced clock notices the work of clients in real time this much later at most. */
+const pacedSleep_max_ms = 4
 
 /** Node's TLS and HTTP/2 pass bytes on in immediates, and Node counts those of its native code too. */
 const finishedImmediates = (): Promise<void> =>
@@ -50,6 +53,8 @@ export class VirtualClock implements Clock {
   #hasNodeWork = false
   #isStopped = false
   #running: Promise<void> | undefined
+  /** Present if the clock is paced: the reading of `performance.now()` at which it may show 0. */
+  #hostZero_ms: number | undefined
 
   /** `start_ms` is a Unix time. The clock starts at the first call of `until` or `onHost`. */
   constructor(start_ms: number, onFailure: (error: unknown) => void) {
@@ -63,6 +68,20 @@ export class VirtualClock implements Clock {
 
   unix_ms(): number {
     return this.#start_ms + this.#now_ms
+  }
+
+  /**
+   * Runs the clock until `stop`, and never ahead of the host's, so that clients in real time can take part. After a
+   * long turn it catches up. Such a run does not repeat.
+   */
+  pace(): void {
+    this.#hostZero_ms = performance.now() - (Date.now() - this.#start_ms)
+    void this.until(() => false)
+  }
+
+  /** Lets a paced clock run ahead of the host's by this much more. */
+  lead(by_ms: number): void {
+    if (this.#hostZero_ms !== undefined) this.#hostZero_ms -= by_ms
   }
 
   after(delay_ms: number, callback: () => void): () => void {
@@ -142,7 +161,9 @@ export class VirtualClock implements Clock {
       }
       next_ms = Math.min(next_ms, waiter.due_ms)
     }
-    if (next_ms === Infinity) return "idle"
-    this.#now_ms = next_ms
+    if (next_ms === Infinity && this.#hostZero_ms === undefined) return "idle"
+    const limit_ms = this.#hostZero_ms === undefined ? Infinity : Math.floor(performance.now() - this.#hostZero_ms)
+    this.#now_ms = Math.max(this.#now_ms, Math.min(next_ms, limit_ms))
+    if (next_ms > limit_ms) return sleep(Math.min(next_ms - limit_ms, pacedSleep_max_ms))
   }
 }

@@ -26,6 +26,8 @@ import type { Network } from "#properties/harness/external/virtual-time/sockets.
 export interface SimulationOptions {
   readonly seed: number
   readonly rbac: boolean
+  /** True if the clock shows the time of day, and follows the host's. */
+  readonly isPaced?: boolean
   /** The CPU time that a process may use in one turn, and the time for which it may block. */
   readonly turn_max_ms: number
   /** Ends the turns, even one that is open. */
@@ -85,7 +87,8 @@ export class Simulation implements SimulatedHost {
 
   constructor(options: SimulationOptions) {
     this.#options = options
-    this.clock = new VirtualClock(startOf(options.seed), options.onFailure)
+    this.clock = new VirtualClock(options.isPaced ? Date.now() : startOf(options.seed), options.onFailure)
+    if (options.isPaced) this.clock.pace()
     this.server = new MemoryServer(this, options.rbac)
   }
 

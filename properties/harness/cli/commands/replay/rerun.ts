@@ -8,6 +8,7 @@ import { scriptChecks } from "#properties/harness/engine/mode/script-checks.ts"
 import { runInputOf } from "#properties/harness/engine/mode/stored.ts"
 import type { Broken, Options, RunResult } from "#properties/harness/engine/run.ts"
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
+import { operatorProperties } from "#properties/operator.ts"
 import { externalOnly } from "#properties/replaced.ts"
 import type { Header } from "#traces/format.ts"
 
@@ -28,6 +29,18 @@ interface Prepared {
   readonly lacksProperty: boolean
 }
 
+/** A session of `e2e` has the violations of its controller as events. */
+const withNotedProperties = (options: Options, { external = [], topology }: RunInput): Options => {
+  if (topology.replaced !== undefined) return options
+  const noted = external.flatMap((one) =>
+    one.type === "event" && one.event.type === "operator.violated" ? one.event.id : []
+  )
+  return {
+    ...options,
+    properties: [...options.properties, ...operatorProperties.filter(({ id }) => noted.includes(id))]
+  }
+}
+
 export const prepared = (source: Source, violation: Violation | undefined, { choice, file }: ReplayFlags): Prepared => {
   const { bug } = source
   const input = runInputOf(source.input, file)
@@ -36,7 +49,10 @@ export const prepared = (source: Source, violation: Violation | undefined, { cho
   if (bug !== undefined && parts === undefined) {
     throw new BadInput({ message: `${file} needs the planted bug ${bug}, which this version does not have` })
   }
-  const options = input.script === undefined ? judging(parts, choice).options : scriptChecks(input.script, choice)
+  const options =
+    input.script === undefined
+      ? withNotedProperties(judging(parts, choice).options, input)
+      : scriptChecks(input.script, choice)
   // --properties cannot supply a custom controller; the run itself says what it needs.
   const isProperty =
     input.topology.customControllers === undefined && (violation?.kind === "safety" || violation?.kind === "liveness")

@@ -1,7 +1,7 @@
 /**
  * Gives the controller's process what its pod has. The pod is simulated like any other, so the controller finds it, and
  * its Services have endpoints.
- * Deviates: The controller's process does not end with its pod or its node.
+ * Deviates: In a trial, the controller's process does not end with its pod or its node.
  */
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
@@ -41,7 +41,12 @@ export interface InstallationOptions {
 /** In real time the process listens on the host, where a pod's "every address" would expose it. */
 const onLoopback = (word: string): string => word.replace(/(?<=^|=)(?:0\.0\.0\.0)?(:\d{2,5})$/, "127.0.0.1$1")
 
+const revisionOf = ({ metadata: { labels = {} } }: Pod): string | undefined =>
+  labels["pod-template-hash"] ?? labels["controller-revision-hash"]
+
 export class Installation {
+  /** Initially those of `shipped`. A change takes effect at the next start. */
+  absentFiles: ReadonlyArray<string>
   readonly #options: InstallationOptions
   readonly #issuer: Issuer | undefined
   readonly #files: PodFiles
@@ -52,6 +57,7 @@ export class Installation {
 
   constructor(options: InstallationOptions) {
     this.#options = options
+    this.absentFiles = options.shipped.absentFiles ?? []
     this.#issuer = options.shipped.needsIssuer ? new Issuer(options.cluster, options.shipped) : undefined
     this.#files = new PodFiles(join(options.directory, "root"))
   }
@@ -77,13 +83,30 @@ export class Installation {
 
   /** True once the process has a pod. It keeps the first one that runs. */
   hasPod(): boolean {
+    const first = this.#pod === undefined ? this.#pods.find(({ status }) => status.phase === "Running") : undefined
+    if (first !== undefined) this.#moveTo(first)
+    return this.#pod !== undefined
+  }
+
+  /** Moves to another pod if the present one has ended, or if one of a newer revision runs. Returns the pod, if any. */
+  followPods(): Pod | undefined {
+    const running = this.#pods.filter(
+      ({ metadata, status }) => status.phase === "Running" && metadata.deletionTimestamp === undefined
+    )
+    const newest = running.at(-1)
+    if (newest === undefined) return undefined
+    const present = running.find(({ metadata }) => metadata.uid === this.#pod?.metadata.uid)
+    if (present !== undefined && revisionOf(present) === revisionOf(newest)) return present
+    this.#moveTo(newest)
+    return newest
+  }
+
+  #moveTo(pod: Pod): void {
     const { api, cluster, shipped } = this.#options
-    if (this.#pod !== undefined) return true
-    this.#pod = this.#pods.find(({ status }) => status.phase === "Running")
-    if (this.#pod === undefined) return false
-    this.#token = shipped.isAdministrator ? api.token : api.tokenFor(cluster, this.#namespace, shipped.account)
+    const account = pod.spec.serviceAccountName || shipped.account
+    this.#pod = pod
+    this.#token = shipped.isAdministrator ? api.token : api.tokenFor(cluster, this.#namespace, account)
     this.#updateFiles()
-    return true
   }
 
   /** Why no pod runs, and what the user can do. */
@@ -119,14 +142,14 @@ export class Installation {
 
   /** A second replica has a name of its own, because it may be its identity in an election. */
   invocation({ argumentsAt, command, readsMounts }: Executable, replica: number, isAdministrator = false): Invocation {
-    const { api, cluster, shipped } = this.#options
+    const { api, cluster } = this.#options
     const files = this.#files
     const name = this.#pod!.metadata.name
     const metadata = { ...this.#pod!.metadata, name: replica === 0 ? name : `${name}b` }
     // The process can listen only on an address that it has.
     const status = { ...this.#pod!.status, podIP: "127.0.0.1", podIPs: [{ ip: "127.0.0.1" }] }
     const pod = { ...this.#pod!, metadata, status }
-    const environment = withoutFiles(environmentOf(this.#contextOf(pod)), shipped.absentFiles ?? [])
+    const environment = withoutFiles(environmentOf(this.#contextOf(pod)), this.absentFiles)
     const adapted = (text: string): string => {
       const located = readsMounts ? text : files.relocated(text)
       return cluster.clock.isVirtual ? located : onLoopback(located)

@@ -19,11 +19,16 @@ export interface StartFailure {
 
 type PodContainers = Readonly<Partial<Record<"containers" | "initContainers", ReadonlyArray<Container>>>>
 
+interface Started extends Pick<Workload, "executable" | "shipped"> {
+  /** Present on virtual time. */
+  readonly virtual?: object | undefined
+}
+
 const shown_max = 6
 const line_max = 400
 const useGo = "build it with --go, so that it finds its pod's files"
 
-const remedies: ReadonlyArray<readonly [RegExp, (workload: Workload) => string | undefined]> = [
+const remedies: ReadonlyArray<readonly [RegExp, (workload: Started) => string | undefined]> = [
   [/address already in use/, () => "Trials run side by side in real time. Pass --jobs 1, or free the port."],
   [
     /leader election namespace|not running in-cluster/,
@@ -81,7 +86,7 @@ const relevantLines = (log: ReadonlyArray<string>): ReadonlyArray<string> => {
   return lines.map((line) => shortened(knownSecrets.mask(line), line_max))
 }
 
-export const startError = ({ cause, log }: StartFailure, workload: Workload): BadInput => {
+export const startError = ({ cause, log }: StartFailure, workload: Started): BadInput => {
   const lines = relevantLines(log)
   const remedy = remedies.find(([pattern]) => lines.some((line) => pattern.test(line)))?.[1](workload)
   const general = "Check its command. It must stay running, and use the cluster of KUBECONFIG or of {kubeconfig}."

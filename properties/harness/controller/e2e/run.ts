@@ -1,0 +1,133 @@
+/** plimsoll e2e: installs a controller in the simulated cluster, and runs its own tests there. */
+import { constants } from "node:os"
+import { Deferred, Effect, Exit, type Scope } from "effect"
+import { conductProperties } from "#properties/harness/controller/e2e/conduct.ts"
+import type { E2eFlags } from "#properties/harness/controller/e2e/flags.ts"
+import { readE2eInput, wordsOf } from "#properties/harness/controller/e2e/input.ts"
+import { install } from "#properties/harness/controller/e2e/install.ts"
+import { e2eReport, type Tested } from "#properties/harness/controller/e2e/report.ts"
+import { type Setup, TestCluster } from "#properties/harness/controller/e2e/test-cluster.ts"
+import { givenWorld, withBuiltServers } from "#properties/harness/controller/servers.ts"
+import { checkWaivers } from "#properties/harness/controller/waivers.ts"
+import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import { checkExpectationsFile } from "#properties/harness/engine/files/expectations.ts"
+import { judging } from "#properties/harness/engine/mode/checks.ts"
+import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
+import { loadChoice } from "#properties/harness/engine/mode/user-properties.ts"
+import { childProcess, exitOrStop } from "#properties/harness/engine/processes/child.ts"
+import { executablePath } from "#properties/harness/engine/processes/executable.ts"
+import { requirePosix } from "#properties/harness/engine/processes/posix.ts"
+import { whenAborted } from "#properties/harness/engine/processes/signals.ts"
+import { probeDirectory } from "#properties/harness/engine/report/outcome.ts"
+import type { Report } from "#properties/harness/engine/report/report.ts"
+import { withPrivateHome } from "#properties/harness/external/private-home.ts"
+import { namespaceRequirements, privateNetwork } from "#properties/harness/external/private-network.ts"
+import { clockOf, hasVirtualBinary, type Program, withProgram } from "#properties/harness/external/program.ts"
+import { type Endpoint, realTimeEndpoint, virtualEndpoint } from "#properties/harness/external/server/private-server.ts"
+import { parseServedFaults } from "#properties/harness/serve/fault-flags.ts"
+import { finishSession } from "#properties/harness/serve/session.ts"
+
+interface Plan extends Omit<Setup, "executable"> {
+  readonly flags: E2eFlags
+  /** Why the tests have the host's network, if they have it. */
+  readonly whyOnHost: string | undefined
+}
+
+/** After Ctrl-C: the time for the tests to exit. */
+const stoppedTests_max_ms = 1_000
+
+const hostNetworkReason = async ({ hostNetwork }: E2eFlags, { say }: ModeContext): Promise<string | undefined> => {
+  if (hostNetwork) return "--host-network"
+  const opened = await privateNetwork()
+  if ("network" in opened) return undefined
+  say(`The tests get no network namespace, so they can reach the host's network. ${namespaceRequirements}.`)
+  return opened.whyNot
+}
+
+/** Returns the exit code as a shell reports it. */
+const runCommand = (
+  command: ReadonlyArray<string>,
+  { kubeconfig, network }: Endpoint,
+  { isJson, signal }: ModeContext
+): Effect.Effect<number, BadInput, Scope.Scope> =>
+  Effect.gen(function* () {
+    const tests = yield* childProcess({
+      command,
+      launcher: network?.launcher,
+      kubeconfig,
+      variables: withPrivateHome(kubeconfig, { USE_EXISTING_CLUSTER: "true" }),
+      stdio: ["inherit", isJson ? 2 : "inherit", "inherit"],
+      isGroup: true
+    })
+    const status = yield* exitOrStop(tests, signal, stoppedTests_max_ms)
+    return status.code ?? 128 + constants.signals[status.signal!]
+  })
+
+/** The processes and the ports end with this effect. */
+const runInCluster = (plan: Plan, program: Program, context: ModeContext): Effect.Effect<Tested, BadInput> =>
+  Effect.gen(function* () {
+    const { flags, seed, whyOnHost } = plan
+    const { command } = program
+    const argumentsAt = flags.go === undefined ? command.length : 1
+    const executable = { command, argumentsAt, readsMounts: hasVirtualBinary(command) }
+    const setup = { ...plan, executable, world: yield* withBuiltServers(plan.world, flags, program, context) }
+    const failure = Deferred.makeUnsafe<never>()
+    const onFailure = (error: unknown): void => void Deferred.doneUnsafe(failure, Effect.die(error))
+    const ended = new AbortController()
+    const signal = AbortSignal.any([ended.signal, context.signal])
+    const isConfined = whyOnHost === undefined
+    const endpoint = yield* clockOf(program) === "real"
+      ? realTimeEndpoint(true, isConfined)
+      : virtualEndpoint({ rbac: true, isPaced: true, seed, signal, onFailure, turn_max_ms: flags.turnSeconds * 1_000 })
+    const forTests = yield* realTimeEndpoint(true, isConfined)
+    const surroundings = { endpoint, scope: yield* Effect.scope, signal, onFailure }
+    const test = new TestCluster(setup, surroundings)
+    forTests.server!.serve(test.backend)
+
+    const play = Effect.gen(function* () {
+      yield* Effect.raceFirst(
+        Effect.promise(() => install(test, setup, surroundings)),
+        whenAborted(signal)
+      )
+      if (signal.aborted) return undefined
+      if (test.faults !== undefined) test.faults.isSuspended = false
+      const writesBefore = test.conduct.writes
+      context.say(`The controller is ready. Running ${flags.command.join(" ")}\n`)
+      const exitCode = yield* Effect.scoped(runCommand(flags.command, forTests, context))
+      return { exitCode, writes: test.conduct.writes - writesBefore }
+    })
+    const close = (exit: Exit.Exit<unknown, unknown>): Effect.Effect<void> =>
+      Effect.promise(async () => {
+        ended.abort()
+        await test.cluster.host?.clock.stop()
+        test.cluster.close()
+        if (Exit.isFailure(exit)) test.files.discard()
+      })
+    const tests = yield* Effect.onExit(Effect.raceFirst(play, Deferred.await(failure)), close)
+    return { test, tests, program, whyOnHost }
+  }).pipe(Effect.scoped)
+
+export const runTests = async (flags: E2eFlags, context: ModeContext): Promise<Report> => {
+  requirePosix("plimsoll e2e")
+  const { command, controller = "", properties, seed } = flags
+  const { out, say, signal } = context
+  const faults = parseServedFaults(flags.faults, { hasCommand: true, hasNodes: true })
+  const input = await readE2eInput(flags)
+  if (executablePath(command[0]!) === undefined) {
+    throw new BadInput({ message: `cannot run ${command[0]}: there is no such executable file` })
+  }
+  checkWaivers(input)
+  checkExpectationsFile(properties, { objects: input.application.objects, isComplete: false })
+  const { options, selection } = judging(undefined, await loadChoice({ properties }))
+  const checks = { ...options, properties: [...options.properties, ...conductProperties] }
+  probeDirectory(out.path)
+  for (const note of input.notes) say(`Note: ${note}`)
+  const whyOnHost = await hostNetworkReason(flags, context)
+  const plan = { checks, faults, flags, input, say, seed, whyOnHost, out: out.path, world: givenWorld(flags) }
+  const tested = await withProgram({ ...flags, command: wordsOf(controller) }, context, (program) =>
+    Effect.runPromise(runInCluster(plan, program, context))
+  )
+  const { cluster, files } = tested.test
+  const session = await finishSession(cluster, files, properties, tested.tests === undefined ? signal : undefined)
+  return e2eReport({ ...tested, flags, input, selection, session, isInterrupted: signal.aborted })
+}
