@@ -7,11 +7,13 @@ const known = new KnownSecrets()
 const stringData = {
   user: "admin",
   host: "orders-db",
+  type: "broker",
   tls: "true",
   key: "first-line-of-the-key\nsecond-line-of-the-key"
 }
 known.add({ kind: "Secret", metadata: {}, data: { password: btoa(password) }, stringData })
 known.addNamesOf({ kind: "Service", metadata: { name: "orders-db" } })
+known.addNamesOf({ apiVersion: "broker.io/v1", kind: "Queue", metadata: { name: "a" } })
 
 it.each([
   [`db://admin:${password}@orders-db`, "db://(hidden):(hidden)@orders-db"],
@@ -20,6 +22,7 @@ it.each([
   [`[${Buffer.from(password).join(" ")}]`, "[(hidden)]"],
   ["second-line-of-the-key", "(hidden)"],
   ["is first-line-o…", "is (hidden)…"],
+  ["queues.admin.com runs broker:3", "queues.admin.com runs broker:3"],
   ["the administrator of admin-0 is true to the first", "the administrator of admin-0 is true to the first"]
 ])("masks %s", (text, masked) => {
   expect(known.mask(text)).toBe(masked)

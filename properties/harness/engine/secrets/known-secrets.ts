@@ -64,7 +64,7 @@ const identifierFields: ReadonlySet<string> = new Set([
 
 export class KnownSecrets {
   readonly #byPrefix = new Map<string, Set<string>>()
-  /** A value that is also the name of an object or of a key is public, and messages need the name. */
+  /** A value that is also the name of an object, a key or an API group is public, and messages need the name. */
   readonly #names = new Set<unknown>()
 
   get isEmpty(): boolean {
@@ -92,8 +92,10 @@ export class KnownSecrets {
   }
 
   addNamesOf(object: unknown): void {
-    const { kind, metadata } = Object(object)
+    const { apiVersion, kind, metadata } = Object(object)
     this.#names.add(kind).add(metadata?.name).add(metadata?.namespace)
+    // An operator's group is named after its product, and so is the user or the type in many of its Secrets.
+    for (const part of String(apiVersion).split(/[./]/)) this.#names.add(part)
   }
 
   /** Cheap enough for every event. */
