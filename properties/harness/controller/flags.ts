@@ -41,7 +41,7 @@ export const controllerFlags = {
   faults: text("A list of faults, such as crash,namesake,lose-node (default: all)"),
   world: choice("How other servers respond to the controller (default: chosen by trial)", worldNames),
   sequences: integer("Limit on sequences of edits (default: --runs, or 300 without --runs and --minutes)", 0),
-  runs: integer("Limit on trials with faults (default without --minutes: one for each possible fault)", 0),
+  runs: integer("Limit on trials with faults (default without --minutes: until each fault was tried alone)", 0),
   jobs: integer("Number of trials at a time (default: 1 per core; in real time 3 per core, at most 12)", 1),
   shard: text("Run shard I/N of the trials, which gives its own verdict (default: 1/1)"),
   selfCheck: toggle("On virtual time, run each trial twice, and compare the events byte for byte"),

@@ -203,18 +203,29 @@ const undecidedOf = (
   return [...reasons.filter((reason) => reason !== undefined), ...tally.exercised.flatMap(({ undecided }) => undecided)]
 }
 
+const planText = ({ enumerated, enumeratedAlone, enumeratedTried, waitingEdits }: Campaign): string =>
+  `${count(enumeratedTried)} of ${plural(enumerated, "enumerated fault")} tried, ` +
+  `${count(enumeratedAlone)} of them alone` +
+  (waitingEdits === 0 ? "" : `; no faults in ${plural(waitingEdits, "edit")} with a creation or deletion`)
+
+/** It has the doubts, and says how much of an unfinished plan of faults was done. */
+const heldSentence = (campaign: Campaign, doubts: ReadonlyArray<Warning>): string => {
+  const but = doubts.length === 0 ? "" : `, but ${doubts.map(({ message }) => message).join(", and ")}`
+  const isFinished = campaign.enumeratedAlone === campaign.enumerated && campaign.waitingEdits === 0
+  return `no property was violated${but}${isFinished ? "" : ` (${planText(campaign)})`}`
+}
+
 const factsOf = (checked: Checked, faults: Counts, isVerbose: boolean): ReadonlyArray<Fact> => {
   const { campaign, flags, input, program, seed, wall_ms } = checked
-  const { baseline, dismissed, enumerated, enumeratedTried, notCompared } = campaign
+  const { baseline, dismissed, enumerated, notCompared } = campaign
   const { exercised, missed, trials } = campaign.tally
   const without = count(Math.max(0, exercised.length - trials))
   const trialLines = [
     `${without} without faults and ${count(trials)} with faults (seed ${seed}) in ${duration(wall_ms)}`
   ]
-  const others = trials > enumeratedTried ? `, and ${count(trials - enumeratedTried)} in combinations and edits` : ""
-  if (enumerated > 0) trialLines.push(`${count(enumeratedTried)} of ${plural(enumerated, "enumerated fault")}${others}`)
+  if (enumerated > 0) trialLines.push(planText(campaign))
   if (flags.shard !== undefined) trialLines.push(`shard ${flags.shard}`)
-  if (missed > 0) trialLines.push(`in ${count(missed)} the request that the fault was aimed at did not come`)
+  if (missed > 0) trialLines.push(`in ${plural(missed, "trial")} no request came that a fault was aimed at`)
   // Certificates and other objects that the controller has not written are of no interest.
   const unwritten = baseline.first.records.at(-1)?.state.filter(({ isWritten }) => !isWritten) ?? []
   const own = notCompared.filter((part) => !unwritten.some(({ key }) => part.startsWith(`${key} `)))
@@ -276,13 +287,14 @@ const doubtsOf = (campaign: Campaign, coverage: CoverageSummary | undefined): Re
 
 const jsonOf = (checked: Checked): object => {
   const { campaign, flags, program, properties, seed, wall_ms } = checked
-  const { baseline, enumerated, enumeratedTried, exploration, notCompared, tally } = campaign
+  const { baseline, enumerated, enumeratedAlone, enumeratedTried, exploration, notCompared, tally } = campaign
   return {
     seed,
     trials: tally.trials,
     missed: tally.missed,
     enumerated,
     enumeratedTried,
+    enumeratedAlone,
     sequences: exploration?.sequences ?? 0,
     fields: fieldsByOutcome(campaign),
     samples: sampleOutcomes(baseline),
@@ -330,12 +342,7 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
       ...notCheckedParts(campaign, input),
       ...baseline.first.notSimulated
     ],
-    sentences: {
-      held:
-        doubts.length === 0
-          ? undefined
-          : `no property was violated, but ${doubts.map(({ message }) => message).join(", and ")}`
-    },
+    sentences: { held: heldSentence(campaign, doubts) },
     warnings: [...doubts, ...waived.warnings, ...secretWarnings(found.length > 0 && !knownSecrets.isEmpty)],
     facts: [
       ...factsOf(checked, faults, context.isVerbose),

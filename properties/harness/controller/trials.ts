@@ -1,6 +1,6 @@
 /**
- * A campaign against a real controller. Two trials without faults come first. Then the generated sequences take turns
- * with the enumerated faults. Any time that is left goes to combinations of fields and of faults.
+ * A campaign against a real controller. Two trials without faults come first, and then the crashes and stale views. The
+ * generated sequences take turns with the other faults. Any time that is left goes to combinations.
  */
 import { equal } from "#model/objects/equality.ts"
 import { refText } from "#properties/framework/object-ref.ts"
@@ -10,13 +10,15 @@ import { haveSameAim } from "#properties/harness/controller/trials/causes.ts"
 import { type Counterexample, counterexampleOf } from "#properties/harness/controller/trials/counterexample.ts"
 import { writesIn } from "#properties/harness/controller/trials/exercise.ts"
 import { Exploration } from "#properties/harness/controller/trials/exploration.ts"
-import { type FaultChoice, FaultTrials } from "#properties/harness/controller/trials/fault-trials.ts"
+import { extraTrials, type FaultCounts, FaultPlan } from "#properties/harness/controller/trials/fault-plan.ts"
+import { firstTypes } from "#properties/harness/controller/trials/fault-sets.ts"
+import type { FaultChoice, FaultTrials } from "#properties/harness/controller/trials/fault-trials.ts"
 import { Screening } from "#properties/harness/controller/trials/screening.ts"
 import { apply } from "#properties/harness/controller/trials/sequences/sequence.ts"
-import { runAll, type Session } from "#properties/harness/controller/trials/session.ts"
+import type { Session } from "#properties/harness/controller/trials/session.ts"
 import { Tally } from "#properties/harness/controller/trials/tally.ts"
 import type { TrialPlan, TrialResult } from "#properties/harness/controller/trials/trial.ts"
-import { referenceOf, type Runner, Trials } from "#properties/harness/controller/trials/trials.ts"
+import { type Runner, Trials } from "#properties/harness/controller/trials/trials.ts"
 import { recreation, type Workload } from "#properties/harness/controller/trials/workload.ts"
 import { withTimeLimit } from "#properties/harness/engine/processes/signals.ts"
 import {
@@ -56,7 +58,7 @@ export interface CampaignOptions extends Pick<
   readonly announce: (id: string, subject: string | undefined) => void
 }
 
-export interface Campaign {
+export interface Campaign extends FaultCounts {
   readonly baseline: Baseline
   readonly tally: Tally
   readonly exploration: Exploration | undefined
@@ -74,17 +76,16 @@ export interface Campaign {
   readonly stalls: ReadonlyArray<string>
   /** With an older version. */
   readonly versionChanges: VersionChanges | undefined
-  readonly enumerated: number
-  readonly enumeratedTried: number
+  /** The edits that create or delete something, and got no crash or stale view. */
+  readonly waitingEdits: number
 }
 
 /** The parts of the time limit by which the listed sequences, and then the enumerated faults, give way. */
 const shares = { sequences: 0.75, faults: 0.85 }
-/** Faults get a few trials at once, and then one for so many steps of sequences, which is about a third of the time. */
-const firstFaults = 3
-const stepsPerFault = 12
-/** The trials with faults that an edit gets, and the number of such edits in a campaign without limits. */
-const ofEdits = { trials: 12, unlimited: 2 }
+/** After the first sets, faults get one trial for so many steps of sequences, which is about a third of the time. */
+const stepsPerTrial = 12
+/** In a campaign without limits, this many edits get other faults than crashes and stale views. */
+const editsWithExtras = 2
 
 class Search {
   readonly session: Session
@@ -92,9 +93,11 @@ class Search {
   screening: Screening | undefined
   versionChanges: VersionChanges | undefined
   readonly limit: TimeLimit
-  readonly faultTrials: Array<FaultTrials> = []
+  readonly faults: FaultPlan
   readonly stalls = new Set<string>()
   #hasBaseline = false
+  /** The steps of sequences for which faults have had their turn. */
+  #stepsWithTrials = 0
   readonly #options: CampaignOptions
   readonly #announced = new Set<string>()
   readonly #failedFast = new AbortController()
@@ -117,6 +120,7 @@ class Search {
       isDone: () => signal.aborted || this.#failedFast.signal.aborted,
       onProgress: (activity) => this.#onProgress(activity)
     }
+    this.faults = new FaultPlan(this.session, options.types, options.trials_max)
   }
 
   /** After the first trials, a stall ends only its own trial. A new start in real time would lose the findings. */
@@ -155,16 +159,22 @@ class Search {
   }
 
   async #injectFaults(baseline: Baseline, own: FaultChoice["own"]): Promise<void> {
-    const { isScenario, types } = this.#options
+    const { exploration, faults } = this
     const { reference, workload } = baseline
     // Faults show nothing of a controller that ignores its objects.
-    const isIdle = this.exploration?.hasActed === false && writesIn(baseline.first.records) === 0
-    if (isIdle && this.exploration!.pending === 0) return
-    const main = this.faultTrials[0] ?? this.#addFaultTrials(workload, reference!, { types, own })
-    await main.run(Math.min(main.pending, this.#trialsLeft), () => this.#isBefore(isScenario ? 1 : shares.faults))
+    const isIdle = exploration?.hasActed === false && writesIn(baseline.first.records) === 0
+    if (isIdle && exploration.pending === 0) return
+    const main = faults.begin({ workload, reference: reference! }, own)
+    const hasTime = (): boolean => this.#isBefore(this.#options.isScenario ? 1 : shares.faults)
+    await main.runFirstSets(faults.trialsLeft)
+    await main.runSets(faults.trialsLeft, hasTime)
+    await faults.addEdits(exploration?.edits.repeating ?? [], hasTime)
+    await faults.runListed(Infinity, hasTime)
     if (this.#options.fillsLimits) return this.#fill(main)
-    for (let edit = 0; edit < ofEdits.unlimited; edit++) await this.#faultsOfEdit()
-    await main.run(main.pending, () => true)
+    for (let edit = 0; exploration !== undefined && edit < editsWithExtras; edit++) {
+      await faults.runExtras(exploration.edits)
+    }
+    await faults.runListed(Infinity)
     await this.#playSequences(baseline, 1)
   }
 
@@ -179,62 +189,52 @@ class Search {
     // What is wrong with the samples themselves would end every sequence.
     await screening.examine(generated, [])
     await checkWorkloads(this.session, baseline)
+    this.#stepsWithTrials = 0
     this.exploration = new Exploration(this.session, screening, baseline, this.#options.hints)
     await this.#playSequences(baseline, shares.sequences)
   }
 
   async #fill(main: FaultTrials): Promise<void> {
-    const { exploration, session } = this
-    const done = (): number => session.tally.started + (exploration?.steps ?? 0)
+    const { exploration, faults, session } = this
+    if (exploration === undefined) return main.run(faults.trialsLeft)
+    const count = extraTrials * session.shard.count
+    const done = (): number => session.tally.trials + main.planned + exploration.steps
     for (let before = -1; !session.stop.aborted && before < done();) {
       before = done()
-      await this.#faultsOfEdit()
-      if (exploration?.pending === 0 && exploration.hasActed) exploration.addCombinations()
-      if (exploration?.pending && this.#sequencesLeft > 0) await exploration.round(this.#sequencesLeft)
-      const count = exploration === undefined ? Infinity : ofEdits.trials * session.shard.count
-      await main.run(Math.min(count, this.#trialsLeft), () => true)
+      await faults.addEdits(exploration.edits.novel)
+      await faults.addEdits(exploration.edits.repeating)
+      await faults.runExtras(exploration.edits)
+      if (exploration.pending === 0 && exploration.hasActed) exploration.addCombinations()
+      if (exploration.pending > 0 && this.#sequencesLeft > 0) await exploration.round(this.#sequencesLeft)
+      await faults.runListed(count)
+      await main.run(Math.min(count, faults.trialsLeft))
     }
   }
 
   async #playSequences(baseline: Baseline, share: number): Promise<void> {
-    const { exploration } = this
+    const { exploration, faults } = this
     while (exploration?.pending && this.#sequencesLeft > 0 && this.#isBefore(share)) {
       await this.#catchUpWithFaults(baseline, exploration)
       await exploration.round(this.#sequencesLeft)
       this.#onProgress("generated sequences")
-      if (exploration.correction !== undefined && this.faultTrials.length === 0) return
+      if (exploration.correction !== undefined && faults.main === undefined) return
+      if (this.#beginFaults(baseline, exploration) !== undefined) await faults.addEdits(exploration.edits.novel)
     }
   }
 
-  async #catchUpWithFaults({ first, reference, workload }: Baseline, exploration: Exploration): Promise<void> {
-    // A correction of the samples would change what the faults are aimed at.
-    if (exploration.failsOnSamples || (!exploration.hasActed && writesIn(first.records) === 0)) return
-    const main = this.faultTrials[0] ?? this.#addFaultTrials(workload, reference!, { types: this.#options.types })
-    const due = (firstFaults + Math.ceil(exploration.steps / stepsPerFault)) * this.session.shard.count
-    await main.run(Math.min(due - main.planned, main.pending, this.#trialsLeft), () => true)
+  /** Undefined while a correction of the samples may change what the faults are aimed at. */
+  #beginFaults({ first, reference, workload }: Baseline, exploration: Exploration): FaultTrials | undefined {
+    if (exploration.failsOnSamples || (!exploration.hasActed && writesIn(first.records) === 0)) return undefined
+    return this.faults.begin({ workload, reference: reference! })
   }
 
-  /** The faults hit the edit, its reversal and the deletion. */
-  async #faultsOfEdit(): Promise<void> {
-    const { session } = this
-    const { types } = this.#options
-    const workload = this.exploration?.effective.shift()
-    if (workload === undefined || types.length === 0 || this.#trialsLeft <= 0 || session.stop.aborted) return
-    const plans = [session.seed, session.seed + 1].map((seed) => ({ workload, seed, faults: [] }))
-    const trials = await runAll(session, plans, session.stop)
-    const reference = referenceOf(trials)
-    if (reference === undefined || trials[0]!.records.some(({ refusals }) => refusals.length > 0)) return
-    const ofEdit = this.#addFaultTrials(workload, reference, { types, steps: [3, 4, 5], seed: this.faultTrials.length })
-    await ofEdit.run(Math.min(ofEdit.pending, ofEdits.trials, this.#trialsLeft), () => true)
-  }
-
-  #addFaultTrials(workload: Workload, reference: NonNullable<Baseline["reference"]>, choice: FaultChoice): FaultTrials {
-    this.faultTrials.push(new FaultTrials(this.session, workload, reference, choice))
-    return this.faultTrials.at(-1)!
-  }
-
-  get #trialsLeft(): number {
-    return this.#options.trials_max - this.faultTrials.reduce((sum, { planned }) => sum + planned, 0)
+  async #catchUpWithFaults(baseline: Baseline, exploration: Exploration): Promise<void> {
+    const { faults, session } = this
+    const main = this.#beginFaults(baseline, exploration)
+    await main?.runFirstSets(faults.trialsLeft)
+    const due = Math.floor((exploration.steps - this.#stepsWithTrials) / stepsPerTrial)
+    this.#stepsWithTrials += due * stepsPerTrial
+    await main?.runListed(Math.min(due * session.shard.count, faults.trialsLeft))
   }
 
   get #sequencesLeft(): number {
@@ -262,8 +262,7 @@ class Search {
     const found = [...sightings.values()].filter(({ trial }) => !isWaived(trial.broken)).length
     if (failFast && found > 0) this.#failedFast.abort()
     const sequences = this.exploration?.sequences ?? 0
-    const pending =
-      (this.faultTrials[0]?.pending ?? 100) + Math.min(this.exploration?.pending ?? 0, this.#sequencesLeft)
+    const pending = (this.faults.main?.pending ?? 100) + Math.min(this.exploration?.pending ?? 0, this.#sequencesLeft)
     const counts = [plural(sequences, "sequence"), `${plural(trials, "trial")} with faults`, plural(found, "finding")]
     const listed =
       this.#options.fillsLimits && limit_ms < Infinity ? 0 : 1 - pending / (sequences + trials + pending || 1)
@@ -304,7 +303,7 @@ const campaignOf = async (search: Search, options: CampaignOptions): Promise<Cam
     const counterexample = await counterexampleOf(sighting, { trials, width, signal, shrinking, progress })
     if (!reported.some((other) => isSameFinding(other, counterexample))) found.push(counterexample)
   }
-  const [main] = search.faultTrials
+  const { novel = [], repeating = [] } = search.exploration?.edits ?? {}
   return {
     baseline,
     tally,
@@ -317,7 +316,7 @@ const campaignOf = async (search: Search, options: CampaignOptions): Promise<Cam
     unfinished: [...(search.screening?.unfinished.values() ?? [])],
     stalls: [...search.stalls],
     versionChanges: search.versionChanges,
-    enumerated: main?.listed.length ?? 0,
-    enumeratedTried: main?.tried ?? 0
+    ...search.faults.counts,
+    waitingEdits: options.types.some((type) => firstTypes.includes(type)) ? novel.length + repeating.length : 0
   }
 }

@@ -3,7 +3,8 @@ import { causeInTrial, haveSameAim } from "#properties/harness/controller/trials
 
 const missing = (name, request) => ({
   broken: { id: "operator.end-state-matches", objects: [{ kind: "Secret", namespace: "default", name }] },
-  injected: [{ type: "refuse", step: 2, request, code: 500 }]
+  injected: [{ type: "refuse", step: 2, request, code: 500 }],
+  plan: { workload: { steps: [] } }
 })
 const created = missing("a", "create secrets default/a")
 

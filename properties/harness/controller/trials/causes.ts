@@ -1,4 +1,5 @@
 /** Decides which violations are one finding. */
+import type { Step } from "#model/events/steps.ts"
 import { namedRequest } from "#properties/harness/controller/trials/request-name.ts"
 import type { ControllerFault } from "#properties/harness/manifests/scenario/controller-faults.ts"
 import { type ObjectRef, refText } from "#properties/framework/object-ref.ts"
@@ -12,6 +13,7 @@ interface Violated {
 interface Trial {
   readonly broken: Violated
   readonly injected: ReadonlyArray<ControllerFault>
+  readonly plan: { readonly workload: { readonly steps: ReadonlyArray<Step> } }
 }
 
 /** One mistake in the handling of a kind shows in many fields and objects, and under several of these properties. */
@@ -54,9 +56,16 @@ export const isHarmless = ({ id, objects = [] }: Violated): boolean =>
 export const isOnRead = (fault: ControllerFault): boolean =>
   "request" in fault && ["get", "list"].includes(namedRequest(fault.request).verb)
 
-/** The dropped error of a read is a mistake of its own, even if a failed write has the same effect. */
-export const causeInTrial = ({ broken, injected }: Trial): string =>
-  injected.length > 0 && injected.every(isOnRead) ? `${broken.id} after a read` : causeOf(broken)
+/**
+ * The dropped error of a read is a mistake of its own, even if a failed write has the same effect. And other code acts
+ * on the stale view of a deletion than on that of an earlier spec.
+ */
+export const causeInTrial = ({ broken, injected, plan }: Trial): string => {
+  const last = injected.at(-1)
+  if (last !== undefined && injected.every(isOnRead)) return `${broken.id} after a read`
+  const seesDeletion = last?.type === "stale-restart" && plan.workload.steps[last.behind - 2]?.type === "delete"
+  return seesDeletion ? `${causeOf(broken)} after a stale deletion` : causeOf(broken)
+}
 
 const aimOf = ({ injected: [fault, other] }: Trial): string | undefined => {
   if (fault === undefined || other !== undefined || !("request" in fault)) return undefined

@@ -29,7 +29,8 @@ writeFileSync(scaling, JSON.stringify({ manifests: [example("crd.yaml"), example
   steps: [scaleTo(2), { wait: { target: "statefulset/orders", until: "object.spec.replicas == 2" } }, scaleTo(1)] }))
 
 it("holds for the example on virtual time, and each trial repeats in any worker", { timeout: 900_000 }, async () => {
-  const faults = { "merge-steps": 1, failover: 1, pause: 1, "clock-skew": 1, "lose-lease": 1, crash: 1 }
+  const many = expect.toSatisfy((count) => count > 1)
+  const faults = { "merge-steps": 1, failover: 2, pause: many, "clock-skew": 1, "lose-lease": 2, crash: many }
   const flags = ["--faults", Object.keys(faults).join(), "--runs", "6", "--self-check", "--jobs", "2"]
   expect(await check("-f", scaling, ...operator, ...flags))
     .toMatchObject({ status: 0, clock: "virtual", faults, selfCheck: { repeated: 11, divergences: [] } })
@@ -38,7 +39,8 @@ it("holds for the example on virtual time, and each trial repeats in any worker"
 it("holds for the example in real time", async () => {
   const flags = ["--clock", "real", "--faults", "merge-steps,crash,lose-lease", "--runs", "3"]
   expect(await check("-f", scaling, ...operator, ...flags, "--", "--lease", "4s"))
-    .toMatchObject({ status: 0, clock: "real", faults: { "merge-steps": 1, crash: 1, "lose-lease": 1 } })
+    .toMatchObject({ status: 0, clock: "real", faults: { "merge-steps": 1, "lose-lease": 2 },
+      report: { sentence: expect.stringMatching(/ of \d+ enumerated faults tried, \d+ of them alone\)$/) } })
 })
 
 it("finds the example's bug behind a ten-minute timer", async () => {

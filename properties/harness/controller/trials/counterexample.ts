@@ -1,6 +1,7 @@
 /** Shrinks a failed trial, and repeats it. */
 import { Effect } from "effect"
 import { causeOf } from "#properties/harness/controller/trials/causes.ts"
+import { firstFailure } from "#properties/harness/controller/trials/reduction.ts"
 import type { TrialPlan, TrialResult } from "#properties/harness/controller/trials/trial.ts"
 import { type Failed, hasFailed, referenceOf, type Trials } from "#properties/harness/controller/trials/trials.ts"
 import { fits } from "#properties/harness/controller/trials/workload.ts"
@@ -70,15 +71,8 @@ const shrunk = async (given: Failed, options: Concluding): Promise<Failed> => {
   ].filter(({ faults }) => faults.length > 0 || plan.faults.length === 0)
   const isSame = (trial: TrialResult | undefined): trial is Failed =>
     trial?.broken?.id === given.broken.id && trial.records.every(({ refusals }) => refusals.length === 0)
-  let isFound = false
-  function* attempts(): Iterable<Effect.Effect<TrialResult | undefined>> {
-    for (const candidate of candidates) {
-      if (isFound) return
-      yield Effect.tap(attempt(candidate, trials, shrinking), (trial) => Effect.sync(() => (isFound ||= isSame(trial))))
-    }
-  }
   const lanes = workload.virtual === undefined ? Math.ceil(width / 2) : width
-  const smaller = (await Effect.runPromise(pool(lanes, attempts()))).find(isSame)
+  const smaller = await firstFailure(candidates, lanes, (candidate) => attempt(candidate, trials, shrinking), isSame)
   return smaller === undefined ? { ...given, plan } : shrunk(smaller, options)
 }
 

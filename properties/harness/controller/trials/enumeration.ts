@@ -68,21 +68,33 @@ const hasBadSpec = (record: StepRecord | undefined): boolean =>
   record !== undefined &&
   (record.isFailing || record.state.some((entry) => isCustom(entry.resource) && reportsProblem(entry)))
 
+/**
+ * The views of one or two steps earlier. At the start of a step, the controller has not yet reacted: a deleted object
+ * is still there, and a new one lacks its finalizer and status. At the end, it has.
+ */
+const staleViews = (records: ReadonlyArray<StepRecord>, step: number): ReadonlyArray<ControllerFault> => {
+  const everWatched = new Set(records.flatMap(({ watched }) => watched))
+  const changedIn = (first: number, last: number): ReadonlyArray<string> =>
+    [...new Set(records.slice(first - 1, last).flatMap(({ changed }) => changed))].filter((one) => everWatched.has(one))
+  const view = { type: "stale-restart", step } as const
+  return [step - 1, step - 2]
+    .filter((behind) => behind >= 1)
+    .flatMap((behind) => [
+      ...changedIn(behind + 1, step).map((resource) => ({ ...view, resource, behind, at: "end" as const })),
+      ...changedIn(behind, behind).map((resource) => ({ ...view, resource, behind }))
+    ])
+}
+
 const ofStep = ({ hasReplicas, trials: [records] }: Reference, step: number): ReadonlyArray<ControllerFault> => {
   const [{ timedChange_ms = 0, watched }, before] = [records[step - 1]!, records[step - 2]]
   if (before === undefined) return []
-  const everWatched = new Set(records.flatMap((one) => one.watched))
   return [
     ...watched.flatMap((resource) =>
       (["hold-watch", "expire-watch"] as const).map((type) => ({ type, step, resource }))
     ),
     ...(timedChange_ms <= polling_max_ms && !hasBadSpec(records[step]) ? [{ type: "merge-steps" as const, step }] : []),
     { type: "downtime", step },
-    ...[step - 1, step - 2].flatMap((behind) =>
-      (records[behind - 1]?.changed ?? [])
-        .filter((one) => everWatched.has(one))
-        .map((resource) => ({ type: "stale-restart" as const, step, resource, behind }))
-    ),
+    ...staleViews(records, step),
     ...(before.holdsLease ? [{ type: "lose-lease" as const, step }] : []),
     ...(before.holdsLease && hasReplicas ? [{ type: "failover" as const, step }] : []),
     { type: "restart-api-server", step },
@@ -100,7 +112,7 @@ const interleaved = <A>(items: ReadonlyArray<A>, groupOf: (item: A) => string): 
     .map(({ item }) => item)
 
 /** A fault at a creation or a deletion does more harm than one at an update, which the controller simply repeats. */
-const verbRank = (fault: ControllerFault): number => {
+export const verbRank = (fault: ControllerFault): number => {
   if (!("request" in fault)) return 0
   const { key, subresource, verb } = namedRequest(fault.request)
   if (verb === "POST") return 0

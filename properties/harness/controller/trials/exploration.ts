@@ -1,11 +1,13 @@
 /** Chooses the generated sequences, plays them a few in each trial, and derives further ones from what they show. */
 import type { ScriptObject, Step, StepOf } from "#model/events/steps.ts"
+import { equal } from "#model/objects/equality.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { type Baseline, existingIn } from "#properties/harness/controller/trials/baseline.ts"
 import { causeOf } from "#properties/harness/controller/trials/causes.ts"
 import { reportsProblem } from "#properties/harness/controller/trials/checks/conventions.ts"
 import { entryOf, findOwner, hasOwnProblem } from "#properties/harness/controller/trials/checks/transition.ts"
 import { inCreationOrder } from "#properties/harness/controller/trials/confirmation.ts"
+import { type Edit, EditQueue, structuralRequests } from "#properties/harness/controller/trials/edit-queue.ts"
 import { FieldCoverage, hasEffect } from "#properties/harness/controller/trials/field-coverage.ts"
 import { intentOf } from "#properties/harness/controller/trials/intent.ts"
 import type { StepRecord } from "#properties/harness/controller/trials/reference.ts"
@@ -40,12 +42,13 @@ import {
 } from "#properties/harness/controller/trials/sequences/situations.ts"
 import { runAll, type Session } from "#properties/harness/controller/trials/session.ts"
 import type { TrialResult } from "#properties/harness/controller/trials/trial.ts"
-import { homeOf, targetIn, type Workload } from "#properties/harness/controller/trials/workload.ts"
+import { homeOf, targetIn } from "#properties/harness/controller/trials/workload.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 import { Coverage } from "#properties/harness/external/go/coverage.ts"
 import type { SourceHints } from "#properties/harness/external/go/source-hints.ts"
 import { withTimeLimit } from "#properties/harness/engine/processes/signals.ts"
 import { groupSequences, withLoneFieldsEarly } from "#properties/harness/controller/trials/sequences/groups.ts"
+import { openingRank, openingSequences } from "#properties/harness/controller/trials/sequences/openings.ts"
 import { objectFor, selectedBy } from "#properties/harness/controller/trials/sequences/sought-objects.ts"
 import { hasCalled, resourcesIn } from "#properties/harness/controller/trials/surroundings.ts"
 import { outsideKind } from "#properties/harness/controller/trials/state.ts"
@@ -69,6 +72,8 @@ interface Played {
   /** The step that creates the version. */
   readonly index: number
   readonly base: StepRecord
+  /** The steps that edited the version, as far as the trial got. */
+  readonly edited: ReadonlyArray<StepRecord>
   /** True if the sequence violated nothing, and if it reached code that nothing had reached before. */
   readonly isClean: boolean
   readonly isNovel: boolean
@@ -80,6 +85,9 @@ const subjectIn = ({ index, sequence: { sample, steps, supports } }: Played): Su
   version: (steps[index] as StepOf<"apply">).objects![0]!
 })
 
+/** How many steps edit the version that the step with this index creates. */
+const editsAfter = ({ steps }: Sequence, index: number): number => (steps[index + 1]?.type === "apply" ? 2 : 0)
+
 const isHealthy = (record: StepRecord, sample: ScriptObject): boolean =>
   !record.isFailing && !hasOwnProblem(record, subjectOf(sample))
 
@@ -90,8 +98,7 @@ export class Exploration {
   steps = 0
   /** True once the controller has written something because of a sample. */
   hasActed = false
-  /** Short workloads with an edit that has an effect, for trials with faults. */
-  readonly effective: Array<Workload> = []
+  readonly edits = new EditQueue()
   /**
    * The versions of the samples that have reached new code, or had an effect in a group, with the objects that they
    * need.
@@ -166,8 +173,10 @@ export class Exploration {
     }
     // A sample that fails needs the one edit with which it works.
     const groups = this.failsOnSamples ? [] : editables.flatMap((own) => groupSequences(material, own))
+    const openings = this.failsOnSamples ? [] : editables.flatMap((own) => openingSequences(material, own))
+    const others = listed.filter(({ steps }) => !openings.some((opening) => equal(opening.steps, steps)))
     const { count, index } = session.shard
-    this.#queue = [...this.#queue, ...groups, ...withLoneFieldsEarly(listed, groups)].filter(
+    this.#queue = [...openings, ...this.#queue, ...groups, ...withLoneFieldsEarly(others, groups)].filter(
       (_, position) => position % count === index - 1
     )
   }
@@ -218,10 +227,14 @@ export class Exploration {
   #nextBatches(count: number, limit: number): ReadonlyArray<Batch> {
     const batches: Array<Batch> = []
     this.#queue.sort((a, b) => (a.rank === b.rank ? 0 : a.rank - b.rank))
-    for (let left = limit; batches.length < count && this.#queue.length > 0 && left > 0;) {
+    // The openings have a round of their own, so that their edits get faults early.
+    const isOpening = this.#queue[0]?.rank === openingRank
+    const isDue = (sequence: Sequence | undefined): boolean =>
+      sequence !== undefined && (!isOpening || sequence.rank === openingRank)
+    for (let left = limit; batches.length < count && isDue(this.#queue[0]) && left > 0;) {
       const { sample } = this.#queue[0]!
       const chosen: Array<Sequence> = []
-      for (const sequence of this.#queue.filter((candidate) => candidate.sample === sample)) {
+      for (const sequence of this.#queue.filter((candidate) => candidate.sample === sample && isDue(candidate))) {
         if (left === 0 || chosen.flatMap(({ steps }) => steps).length >= batchSteps_min) break
         chosen.push(sequence)
         left--
@@ -290,14 +303,26 @@ export class Exploration {
       this.#queue.push(...neighbourSequences(material, { sample, edited: version, needed, childNames }))
     }
     if (count <= overlapped_max) this.#queue.push(...overlapSequences(material, subject))
-    this.effective.push(this.#editWorkload(subject))
   }
 
-  /** Creates the sample, edits it to the version and back, and deletes it. */
-  #editWorkload({ sample, supports, version }: Subject): Workload {
-    const creation = apply(...inCreationOrder([...supports, ...this.#surroundingsOf(sample)]))
-    const steps: ReadonlyArray<Step> = [creation, apply(version), apply(sample), deletion(this.#material, sample)]
-    return { ...this.#baseline.workload, initial: [], steps, isGenerated: true }
+  /** The workload creates the version before, edits it to this one and back, and deletes it. */
+  #editFor(played: Played): Edit {
+    const { sample, supports, version } = subjectIn(played)
+    const earlier = (played.sequence.steps[played.index + 1] as StepOf<"apply">).objects![0]!
+    const surroundings = this.#surroundingsOf(sample).map((other) => (other === sample ? earlier : other))
+    const creation = apply(...inCreationOrder([...supports, ...surroundings]))
+    const steps: ReadonlyArray<Step> = [creation, apply(version), apply(earlier), deletion(this.#material, sample)]
+    return { workload: { ...this.#baseline.workload, initial: [], steps, isGenerated: true }, isClean: played.isClean }
+  }
+
+  /** For a version that has an effect. `isFirst` is false if an earlier value of its field had one too. */
+  #queueForFaults(played: Played, created: StepRecord, isFirst: boolean): void {
+    const { index, isClean, sequence } = played
+    if (editsAfter(sequence, index) === 0) return
+    const edit = this.#editFor(played)
+    const fields = `${sequence.sample.kind} ${sequence.edit!.paths.join()}`
+    const isStructural = this.edits.addStructural(edit, fields, structuralRequests({ ...played, created }))
+    if (!isStructural && isFirst && isClean) this.edits.updating.push(edit)
   }
 
   /** Once for each workload, with the first edit that changes its pods. */
@@ -338,7 +363,8 @@ export class Exploration {
       for (const index of sequence.edit?.creations ?? []) {
         const isSettled = first + index < last || (broken === undefined && !isCut)
         const record = isSettled ? records[first + index - 1] : undefined
-        const played = { sequence, index, base: records[1]!, isClean: own.length === 0, isNovel }
+        const edited = records.slice(first + index, first + index + editsAfter(sequence, index))
+        const played = { sequence, index, base: records[1]!, edited, isClean: own.length === 0, isNovel }
         if (record?.state.some(({ isCreated }) => isCreated) === true) this.editsWithChildren++
         if (sequence.halves !== undefined) this.#learnGroup(played, record)
         else if (record !== undefined) this.#learnEdit(played, record)
@@ -366,7 +392,7 @@ export class Exploration {
    * One field that stops the controller hides the others, so such a group is halved. `record` is absent after a crash.
    */
   #learnGroup(played: Played, record: StepRecord | undefined): void {
-    const { base, isClean, isNovel, sequence } = played
+    const { base, isNovel, sequence } = played
     const { edit, halves, sample } = sequence
     const isStopped =
       record === undefined || record.refusals.length > 0 || (!isHealthy(record, sample) && isHealthy(base, sample))
@@ -382,7 +408,7 @@ export class Exploration {
     const subject = subjectIn(played)
     this.rich.push(subject)
     this.#addSituations(subject, record)
-    if (isClean) this.effective.push(this.#editWorkload(subject))
+    this.#queueForFaults(played, record, true)
   }
 
   #learnEdit(played: Played, record: StepRecord): void {
@@ -407,6 +433,7 @@ export class Exploration {
     const isCorrection =
       this.failsOnSamples && (record.created.length > 0 || record.state.some(({ ref }) => ref.kind === outsideKind))
     if (isCorrection && this.#baseline.correction === undefined) this.correction ??= subject
+    this.#queueForFaults(played, record, isFirst)
     if (isFirst) this.#addScaling(subject, record, base)
     if (isFirst && isClean) this.#addAfterEffect(subject, record)
     else this.#addSituations(subject, record)

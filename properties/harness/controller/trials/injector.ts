@@ -283,7 +283,10 @@ export class Injector {
     } = this
     if (stage.signal.aborted) return false
     if (fault.type === "stale-restart") {
-      const revision = observer.revisions[fault.behind - 1]?.get(fault.resource)
+      const revision =
+        fault.at === "end"
+          ? observer.lastRevisions[fault.behind - 1]
+          : observer.revisions[fault.behind - 1]?.get(fault.resource)
       if (revision === undefined) return false
       await controller.crash()
       this.isServerBehind = true

@@ -43,6 +43,10 @@ export class Observer {
   hasClusterFault = false
   /** By step, then by resource: the revision of the step's own first write. */
   readonly revisions: Array<Map<string, number>> = []
+  /** By step: the revision of the last commit until its end. */
+  readonly lastRevisions: Array<number> = []
+  /** The reading of the clock at which the controller last had a fault. */
+  lastFault_ms = -Infinity
   /** The changes of the state in this step, each with a reading of the clock. */
   changes: Array<Change & { readonly at_ms: number }> = []
   /** The controller's writes in this step, each with a reading of the clock. */
@@ -54,6 +58,8 @@ export class Observer {
   readonly #opened = new Set<string>()
   /** By the key of an object: the uids that the running process has been sent. */
   readonly #seen = new Map<string, Set<string>>()
+  /** The ConfigMaps and Endpoints in which older versions of client-go elect a leader. */
+  readonly #locks = new Set<string>()
   readonly #deleted = new Map<string, Set<string>>()
   readonly #repeated = new Map<string, { readonly times: number; readonly version: number; readonly at_ms: number }>()
   /** The uids of the objects that were created since the cluster last settled. */
@@ -71,6 +77,7 @@ export class Observer {
 
   beginStep(): void {
     this.revisions.push(new Map())
+    this.lastRevisions.push(this.lastRevisions.at(-1) ?? 0)
     this.changes = []
     this.foreignChanges_ms = []
     this.timedWrites = []
@@ -121,7 +128,10 @@ export class Observer {
     if (event.type === "webhook.called") this.#openWebhookCalls++
     if (event.type === "webhook.returned") this.#openWebhookCalls = Math.max(0, this.#openWebhookCalls - 1)
     if (event.type === "fault.injected") this.hasClusterFault = true
-    if (event.type === "operator.faulted") this.#changesUntil(at_ms)
+    if (event.type === "operator.faulted") {
+      this.lastFault_ms = this.#clock.now_ms()
+      this.#changesUntil(at_ms)
+    }
     if (!isChange(event) || isHeartbeat(event.resource, event.object as ApiObject)) return
     // Objects of the boot are the same in every trial, until something changes them.
     if (this.revisions.length > 0) this.#onChange(this.tracker.onEvent(line), at_ms)
@@ -131,6 +141,7 @@ export class Observer {
     this.commits++
     if (event.type === "object.created") this.#recent.add(line.entity)
     const own = this.revisions.at(-1)
+    if (own !== undefined) this.lastRevisions[this.revisions.length - 1] = event.revision
     if ("writer" in event && event.writer === "kubectl" && own?.has(event.resource) === false) {
       own.set(event.resource, event.revision)
     }
@@ -155,7 +166,11 @@ export class Observer {
   }
 
   onTraffic(request: Request, objects: ReadonlyArray<ApiObject>): void {
-    if (isHeartbeatRequest(request) || objects.some((one) => isHeartbeat(request.resource, one))) return
+    if (isHeartbeatRequest(request)) return
+    if (objects.some((one) => isHeartbeat(request.resource, one))) {
+      if (request.verb === "get") this.#locks.add(`${request.resource} ${request.namespace}/${request.name}`)
+      return
+    }
     this.lastTraffic_ms = this.#clock.now_ms()
     if (request.verb === "watch" || request.verb === "list") this.isReading = true
     if (request.verb === "watch" && objects.length > 0) this.#watched.add(request.resource)
@@ -189,6 +204,7 @@ export class Observer {
   onRead(read: Read): { readonly request: string; readonly nth: number } | undefined {
     if (isHeartbeatRequest(read) || this.#openWebhookCalls > 0) return undefined
     const { namespace, resource, verb } = read
+    if (verb === "get" && this.#locks.has(`${resource} ${namespace}/${read.name}`)) return undefined
     const key = this.tracker.pathFor(namespace, verb === "get" ? read.name : "*")
     const request = requestName({ verb, resource, subresource: verb === "get" ? read.subresource : undefined, key })
     const nth = (this.#reads.get(request) ?? 0) + 1

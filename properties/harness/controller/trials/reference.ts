@@ -72,6 +72,9 @@ export interface Varying {
   readonly field?: string | undefined
 }
 
+/** As the field of a Varying, it stands for all fields. The objects are still counted. */
+export const anyField = "*"
+
 export const varyingText = ({ field, key, kind }: Varying): string =>
   (field ?? key) === undefined ? `each ${kind}` : `${kind} ${field ?? key}`
 
@@ -218,7 +221,8 @@ export class Reference {
 
   #varies(ref: ObjectRef, path?: string): boolean {
     return this.#varying.some(
-      ({ field, key = keyOfRef(ref), kind }) => kind === ref.kind && key === keyOfRef(ref) && field === path
+      ({ field, key = keyOfRef(ref), kind }) =>
+        kind === ref.kind && key === keyOfRef(ref) && (field === path || (field === anyField && path !== undefined))
     )
   }
 

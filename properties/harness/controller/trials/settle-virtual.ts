@@ -114,7 +114,11 @@ export class VirtualSettling {
     }
     const isOverdue = (): boolean => {
       const hasMany = observer.changes.length - changes > changing_max.changes
-      return this.#now_ms - began_ms > (hasMany ? changing_max.earliest_ms : changing_max.duration_ms)
+      // Each of many faults in one step takes its own time.
+      return (
+        this.#now_ms - Math.max(began_ms, observer.lastFault_ms) >
+        (hasMany ? changing_max.earliest_ms : changing_max.duration_ms)
+      )
     }
     await stage.until(() => isBreak() || isOverdue())
     if (!isBreak()) reportNotConverged(stage, this.#now_ms - began_ms, this.#wrong())

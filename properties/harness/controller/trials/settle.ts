@@ -70,9 +70,11 @@ export const settleInRealTime = async (stage: Stage, expectation: Expectation, s
     return expectation.isKnown ? minimum.expected : minimum.unknown
   }
   const limit_ms = quietPeriods.limit * quiet_ms * (skipsTime ? 1 : 10)
-  const end_ms = clock.now_ms() + limit_ms
+  const began_ms = clock.now_ms()
+  // Each of many faults in one step takes its own time.
+  const end_ms = (): number => Math.max(began_ms, observer.lastFault_ms) + limit_ms
   const isOverdue = (): boolean =>
-    (stage.isWorking ? Math.max(observer.lastProgress_ms, observer.lastWrite_ms) : clock.now_ms()) > end_ms
+    (stage.isWorking ? Math.max(observer.lastProgress_ms, observer.lastWrite_ms) : clock.now_ms()) > end_ms()
   let hindered_ms = clock.now_ms()
   const isDone = (): boolean => {
     const now_ms = clock.now_ms()

@@ -37,7 +37,7 @@ export class Tally {
   trials = 0
   missed = 0
   readonly injected: Array<ControllerFault> = []
-  /** The trials with faults that have begun. */
+  /** Numbers the trials with faults that may be sighted. */
   started = 0
   readonly #began_ms = performance.now()
 
@@ -80,10 +80,10 @@ export class Tally {
     if (hasFailed(trial)) this.sighted(trial, index)
   }
 
-  /** Returns false for a trial that was stopped before it showed anything. */
-  addWithFaults(trial: TrialResult, index: number): boolean {
+  /** Like `observe`. Returns false for a trial that was stopped before it showed anything. */
+  countWithFaults(trial: TrialResult): boolean {
     if (trial.isCut && !hasFailed(trial)) return false
-    this.add(trial, index)
+    this.observe(trial)
     this.trials++
     this.missed += Number(trial.injected.length === 0)
     this.injected.push(...trial.injected)

@@ -257,7 +257,7 @@ class Trial {
     }
     if (this.injector.isServerBehind && panic === undefined) return true
     const hasGivenUp = this.#hasFailedToStart && !isRuntimeError(panic?.message ?? "")
-    if (hasGivenUp && this.#startRestarts++ < startRestarts_max) return true
+    if (hasGivenUp && this.#startRestarts++ < startRestarts_max * this.injector.injected.length) return true
     const message = `the process exited ${how}${panic === undefined ? "" : ` after a panic: ${panic.message}`}`
     const violation: Violation = { ...panic, id: "operator.keeps-running", message }
     stage.violated(panic === undefined ? violation : { ...violation, objects: this.examination.touched.map(refOfText) })

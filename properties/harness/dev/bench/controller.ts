@@ -7,12 +7,15 @@ import { launcherOf } from "#properties/harness/dev/bench/campaign.ts"
 import { type Measured, slowdownInTurns_max } from "#properties/harness/dev/bench/measured.ts"
 import { childrenCpu_s } from "#properties/harness/dev/bench/process.ts"
 import { buildGo } from "#properties/harness/external/go/build.ts"
+import { sumOf } from "#properties/harness/engine/counts.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { childEnvironment } from "#properties/harness/engine/processes/environment.ts"
 import { temporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
-import { faultTypes, needsVirtualTime } from "#properties/harness/manifests/scenario/controller-faults.ts"
+import type { Counts } from "#traces/page-data/campaign.ts"
 
 const trials = 30
+/** For a base of 0.6.0, whose trials have one fault each. */
+const gainOverSingleFaults = 5
 const example = (file: string): string => packageFile(`examples/operator/${file}`)
 
 interface Cost {
@@ -20,22 +23,27 @@ interface Cost {
   readonly wall_s: number
 }
 
+interface Yield extends Pick<Cost, "cpu_s"> {
+  /** Those that took place. */
+  readonly faults: number
+}
+
 const measure = (base: string, binary: string, directory: string): ReadonlyArray<Measured> => {
-  const costOf = (checkout: string, file: string, runs: number): Cost => {
-    const faults = faultTypes.filter((type) => !needsVirtualTime(type)).join()
-    const flags = ["--seed=1", "--jobs=1", `--runs=${runs}`, `--faults=${faults}`, "--json", "--out", directory]
+  const costOf = (checkout: string, file: string, runs: number): Yield => {
+    const flags = ["--seed=1", "--jobs=1", `--runs=${runs}`, "--json", "--out", directory]
     const args = [launcherOf(checkout), "check", "-f", file, ...flags, "--", binary]
-    const began = { cpu_s: childrenCpu_s(), wall_ms: performance.now() }
+    const before_s = childrenCpu_s()
     const { stderr, stdout } = spawnSync(process.execPath, args, { encoding: "utf8", env: childEnvironment() })
-    const report = JSON.parse(stdout || "{}") as { trials?: number; findings?: ReadonlyArray<unknown> }
+    const report = JSON.parse(stdout || "{}") as { trials?: number; findings?: ReadonlyArray<unknown>; faults: Counts }
     if (report.trials !== runs || report.findings?.length !== 0) throw new Error(`${checkout}: ${stdout}${stderr}`)
-    return { cpu_s: childrenCpu_s() - began.cpu_s, wall_s: (performance.now() - began.wall_ms) / 1_000 }
+    return { cpu_s: childrenCpu_s() - before_s, faults: sumOf(Object.values(report.faults), (count) => count) }
   }
-  const trialCost = (checkout: string): Cost => {
+  const yieldOf = (checkout: string): Yield => {
     const start = costOf(checkout, example("workload.scenario.yaml"), 0)
     const whole = costOf(checkout, example("workload.scenario.yaml"), trials)
-    return { cpu_s: (whole.cpu_s - start.cpu_s) / trials, wall_s: (whole.wall_s - start.wall_s) / trials }
+    return { cpu_s: whole.cpu_s - start.cpu_s, faults: whole.faults }
   }
+  const perCpuMinute = ({ cpu_s, faults }: Yield): number => (60 * faults) / cpu_s
   const idleCpu_s = (checkout: string): number => {
     const file = join(directory, "idle.scenario.yaml")
     const manifests = [example("crd.yaml"), example("database.yaml")]
@@ -43,23 +51,19 @@ const measure = (base: string, binary: string, directory: string): ReadonlyArray
     return costOf(checkout, file, 0).cpu_s
   }
   const idle_s = idleCpu_s(packageFile("."))
-  const theirs = trialCost(base)
-  const ours = trialCost(packageFile("."))
+  const theirs = yieldOf(base)
+  const ours = yieldOf(packageFile("."))
   return [
-    { name: "a trial of the base", value: theirs.cpu_s, unit: "CPU seconds" },
-    { name: "a trial of this version", value: ours.cpu_s, unit: "CPU seconds" },
+    { name: "a trial of the base", value: theirs.cpu_s / trials, unit: "CPU seconds" },
+    { name: "a trial of this version", value: ours.cpu_s / trials, unit: "CPU seconds" },
+    { name: "faults per CPU minute of the base", value: perCpuMinute(theirs), unit: "faults" },
+    { name: "faults per CPU minute of this version", value: perCpuMinute(ours), unit: "faults" },
     {
-      name: "CPU time of a trial / that of the base",
-      value: ours.cpu_s / theirs.cpu_s,
+      name: "faults per CPU minute / those of the base",
+      value: perCpuMinute(ours) / perCpuMinute(theirs),
       unit: "times",
-      most: slowdownInTurns_max
-    },
-    { name: "trials a minute at one job", value: 60 / ours.wall_s, unit: "trials" },
-    {
-      name: "trials a minute / those of the base",
-      value: theirs.wall_s / ours.wall_s,
-      unit: "times",
-      least: 1 / slowdownInTurns_max
+      least: 1 / slowdownInTurns_max,
+      goal: { least: gainOverSingleFaults }
     },
     {
       name: "the trials without faults of an idle simulated hour",

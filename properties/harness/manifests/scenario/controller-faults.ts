@@ -10,6 +10,8 @@ const step = { step: Positive }
  * suffix the controller chooses at random with a "?" for each character.
  */
 const request = { ...step, request: Schema.String, nth: optional(Positive) }
+const Moment = Schema.Literals(["start", "end"])
+  .annotate({ description: "The moment of the step `behind` that the API server shows (default: start)" })
 const resource = { resource: Schema.String }
 const fault = <const Type extends string, Fields extends Schema.Struct.Fields>(type: Type, fields: Fields) =>
   Schema.Struct({ type: Schema.Literal(type), ...fields })
@@ -24,7 +26,7 @@ export const ControllerFault = Schema.Union([
   fault("expire-watch", { ...step, ...resource }),
   fault("merge-steps", step),
   fault("downtime", step),
-  fault("stale-restart", { ...step, ...resource, behind: Positive }),
+  fault("stale-restart", { ...step, ...resource, behind: Positive, at: optional(Moment) }),
   fault("lose-lease", step),
   fault("restart-api-server", step),
   fault("lose-node", { ...step, node: Schema.String }),
@@ -80,7 +82,8 @@ const whatHappens = (one: ControllerFault): string => {
     case "merge-steps": return "all watches lose their events until the next step, so two changes are seen as one"
     case "downtime": return "the process is down while the step is made"
     case "stale-restart":
-      return `afterwards the process restarts against an API server that has ${one.resource} as in step ${one.behind}`
+      return `afterwards the process restarts against an API server that has ${one.resource} `
+        + `as at the ${one.at ?? "start"} of step ${one.behind}`
     case "lose-lease": return "the process is paused until a rival holds its Lease"
     case "restart-api-server": return "the API server crashes and restarts"
     case "lose-node": return `the node ${one.node} loses power for a minute`

@@ -107,6 +107,10 @@ export class Requests {
     this.total++
     const sought = soughtBy(request, result)
     if (sought !== undefined && this.sought.size < sought_max) this.sought.set(JSON.stringify(sought), sought)
+    // The controller has looked for an object of its own, such as its lock.
+    if (result.type === "object" && result.code === 201) {
+      this.sought.delete(JSON.stringify({ resource: request.resource, namespace: request.namespace ?? "", name }))
+    }
     this.used.set(`${actionText(action)} ${action.namespace}/${action.name}`, action)
     if (result.type === "status" && result.status.status === "Failure") {
       return this.#onFailure({ request, action, path, status: result.status })

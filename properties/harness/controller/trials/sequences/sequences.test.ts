@@ -9,6 +9,7 @@ import {
 import { referencedBy, withChangedData } from "#properties/harness/controller/trials/sequences/references.ts"
 import { neighbourSequences, takenNameSequences } from "#properties/harness/controller/trials/sequences/situations.ts"
 import { groupSequences, withLoneFieldsEarly } from "#properties/harness/controller/trials/sequences/groups.ts"
+import { openingSequences } from "#properties/harness/controller/trials/sequences/openings.ts"
 import { objectFor, selectedBy } from "#properties/harness/controller/trials/sequences/sought-objects.ts"
 import { soughtIn } from "#properties/harness/controller/trials/sought.ts"
 
@@ -177,4 +178,19 @@ it("makes up what a selector matches, of the kinds that the controller reads, an
     ["Node", { f: "g" }],
     ["Secret", { name: "license", namespace: "shop" }]
   ])
+})
+
+it.each([
+  [{ default: "10Gi" }, ["11Gi"]],
+  [{}, ["2Gi", "3Gi"]]
+])("begins by scaling, by enlarging a volume with %j, and by toggling", (given, sizes) => {
+  const properties = { replicas: spec.properties.replicas, backup: spec.properties.backup }
+  const own = struct({ ...properties, storage: { ...text, ...given }, paused: { type: "boolean" } })
+  const versions = [{ name: "v1", served: true, schema: { openAPIV3Schema: struct({ spec: own }) } }]
+  const objects = [{ ...definition, spec: { ...definition.spec, versions } }]
+  const other = { ...material, application: { objects } }
+  const openings = openingSequences(other, editablesOf([store({ replicas: 2 })], other))
+  expect(
+    openings.flatMap(({ edit, steps }) => edit.creations.map((index) => steps[index].objects[0].spec))
+  ).toMatchObject([{ replicas: 3 }, ...sizes.map((storage) => ({ storage })), { backup: { enabled: true } }])
 })

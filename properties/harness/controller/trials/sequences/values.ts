@@ -69,7 +69,7 @@ const similarTexts = (current: unknown): ReadonlyArray<string> => {
 }
 
 const meaningfulTexts = ({ current, name, schema }: Slot): ReadonlyArray<string> => [
-  ...similarTexts(current),
+  ...similarTexts(current ?? schema.default),
   ...(textsByFormat[schema.format ?? ""] ?? []),
   ...describedTexts(schema),
   ...(textsByName.find(([pattern]) => pattern.test(name))?.[1] ?? []),
