@@ -16,6 +16,7 @@ import { missingReference } from "#properties/framework/obstacles/references.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { claimUnusable, lacksReference } from "#properties/framework/obstacles/pods.ts"
 import { type Context, eventually, type Property, type Unless } from "#properties/framework/property.ts"
+import { exemptionOf } from "#properties/framework/property/declaration.ts"
 import { canMountAgain } from "#properties/storage/attachments.ts"
 
 /** The pod's containers, binding, node or kubelet changed too recently for the status to show it. */
@@ -58,9 +59,12 @@ const sidecarsRunOrWait = eventually({
   each: "pods",
   while: (pod, context) => isServed(pod, context) && isKubeletRunning(pod, context) && initsOf(pod.spec).length > 0
     && isPlainExceptInits(pod) && pod.status.containerStatuses !== undefined,
-  unless: [notYetReported],
-  check: (pod) => stalledContainer(pod) === undefined || `has container ${stalledContainer(pod)} due to run, but ` +
-    `neither running nor waiting with a reason: ${JSON.stringify(pod.status)}`
+  check: (pod, context) => {
+    const stalled = stalledContainer(pod)
+    if (stalled === undefined) return true
+    return exemptionOf([notYetReported], pod, context) ?? `has container ${stalled} due to run, but ` +
+      `neither running nor waiting with a reason: ${JSON.stringify(pod.status)}`
+  }
 })
 
 const runsOrWaits = eventually({
