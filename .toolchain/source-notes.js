@@ -144,7 +144,9 @@ const limits = async () => {
 const deviations = () => sourcesIn("{impl,model,properties,traces}/**/*.ts")
   .flatMap((file) => notesIn(read(file)).map((text) => ({ text, file })))
 
-const exemptionKeys = new Set(["name", "reason", "when", "atMost_ms", "applies", "reads", "uses"])
+const exemptionKeys = new Set([
+  "name", "reason", "when", "atMost_ms", "applies", "reads", "uses", "undecidedBy", "mayInvalidate"
+])
 const isExemption = (node) => node.type === "ObjectExpression"
   && /^[a-z]+(-[a-z0-9]+)*$/.test(valueOf(node, "name")?.value ?? "")
   && node.properties.every(({ key }) => exemptionKeys.has(key?.name))

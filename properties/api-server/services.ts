@@ -20,6 +20,12 @@ import {
   type Violation
 } from "#properties/framework/property.ts"
 
+const deletedByClient = { name: "foreign-write", reason: "A client has deleted a Service's allocation." }
+const lateCommit = {
+  name: "late-commit",
+  reason: "The write of a Service may commit after the repair loop has freed its allocation as a leak."
+}
+
 const addressesOf = ({ clusterIPs = [], type }: Service["spec"]): ReadonlyArray<string> =>
   type === "ExternalName" ? [] : clusterIPs.filter((ip) => ip !== "None" && ip !== "")
 /** The Service's node ports, each once regardless of protocol. */
@@ -117,7 +123,7 @@ const belongsToOne = (history: History) => {
           return about([object, other], `${keyOf(object)} and ${keyOf(other)} both have ${what}`)
         }
         for (const one of both) sharers.add(one)
-        result = { name: isDeleted ? "foreign-write" : "late-commit" }
+        result = isDeleted ? deletedByClient : lateCommit
       }
     }
     return result

@@ -17,7 +17,7 @@ import {
   type Workload
 } from "#properties/controller/owner/views.ts"
 import { isTakenAsOwn, ownerOfWrite, type Workloads, type Write, writeAt } from "#properties/controller/owner/writes.ts"
-import { delayedWrite } from "#properties/framework/specification/staleness.ts"
+import { delayedWrite, leaderChange } from "#properties/framework/specification/staleness.ts"
 import { committed, type History, isChange } from "#properties/framework/history.ts"
 import { viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { writerOf } from "#properties/framework/history/clients.ts"
@@ -64,7 +64,6 @@ export interface OwnerController<Owner, View> extends Workloads {
 
 /** A controller creates and deletes no pods until it has observed its last such writes, or they have expired. */
 const unobservedWrite: Exemption = { name: "unobserved-write" }
-const leaderChange: Exemption = { name: "leader-change" }
 /** A sync does this work even while its expectations are unsatisfied. */
 const unconditional: ReadonlyArray<string> = ["status", "availability", "adoption", "release"]
 

@@ -7,7 +7,6 @@
  */
 import type { Line } from "#model/events.ts"
 import type { History } from "#properties/framework/history.ts"
-import type { Context, Unless } from "#properties/framework/property.ts"
 
 export const retriedByName = ["replicasets", "replicationcontrollers", "statefulsets", "daemonsets"] as const
 
@@ -32,7 +31,3 @@ export const mayBePredecessorsStatus = ({ now }: History, { event }: Line): bool
   }
   return false
 }
-
-/** After a conflict, a controller writes a status to whichever object has the name by then. */
-export const reusedName: Unless<unknown, Context & { readonly line: Line }> =
-  { name: "reused-name", when: (_, { history, line }) => mayBePredecessorsStatus(history, line) }

@@ -10,6 +10,7 @@
 import type { Line } from "#model/events.ts"
 import { clockGrain_ms, electionRequestTimeout_ms, slowRenewal_ms } from "#model/limits/client.ts"
 import { leaseDuration_ms, renewDeadline_ms, retryPeriod_ms } from "#model/limits.ts"
+import { clockSkew } from "#properties/framework/exemptions.ts"
 import type { History } from "#properties/framework/history.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
 import { Clocks } from "#properties/framework/history/clocks.ts"
@@ -20,6 +21,8 @@ import {
 
 /** A paused leader does not notice that its Lease has expired. */
 const paused = { name: "process-paused" }
+/** A leader counts its deadline from the response to its renewal, and the other instances from the commit. */
+const lateResponse = { name: "late-response" }
 
 /** Calls `check` for each event, with the electors as they were before it. */
 const withElectors = <T>(check: (line: Line, electors: Electors, history: History) => T) => (history: History) => {
@@ -48,7 +51,7 @@ const overlapExemption = (old: Elector, next: string, history: History): Exempti
   const slow_ms = Math.max(old.slowest.at_ms >= since_ms ? old.slowest.took_ms : 0, slowRenewal_ms)
   const oldActs_ms = (slow_ms + retryPeriod_ms + renewDeadline_ms) / clocks.ratesSince(old.actor, since_ms).min
   return oldActs_ms + clockGrain_ms < leaseDuration_ms / clocks.ratesSince(next, since_ms).max ? undefined
-    : { name: slow_ms > slowRenewal_ms ? "late-response" : "clock-skew" }
+    : slow_ms > slowRenewal_ms ? lateResponse : clockSkew
 }
 
 const leadsAlone = withElectors(({ actor, at_ms, entity, event }, electors, history): MonitorResult => {

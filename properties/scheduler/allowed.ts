@@ -295,7 +295,7 @@ const volumeFilters: ReadonlyArray<Property> = [
 ]
 
 /** A failed or hidden write may have left the pod's status behind what the scheduler knows. */
-const lostWrite: Exemption = { name: "lost-write" }
+export const lostWrite: Exemption = { name: "lost-write" }
 
 /** True if a failed or hidden write may have left the pod's status behind what the scheduler knows. */
 const mayLackStatus = (hindsight: Hindsight | undefined, pods: ReadonlyArray<Pod>): boolean =>

@@ -9,6 +9,7 @@ import { onNode, type View } from "#model/scheduler/view.ts"
 import type { History } from "#properties/framework/history.ts"
 import { nodeChanges } from "#properties/framework/obstacles/placement-changes.ts"
 import { type Exemption, type Property, withTraits } from "#properties/framework/property.ts"
+import { lostWrite } from "#properties/scheduler/allowed.ts"
 import { type Decision, Decisions } from "#properties/scheduler/decisions.ts"
 import { decisionRule, type Hindsight, type Judgement } from "#properties/scheduler/hindsight.ts"
 import { podsInFlight, subsetsOf } from "#properties/scheduler/placement-order.ts"
@@ -48,7 +49,7 @@ const judge = (history: History, binding: Decision, hindsight: Hindsight | undef
   if (wasNominated || hasAnyClaims(binding.pod) || nodeCount < 2 || nodeCount >= feasibleNodes_min) return undefined
   const assumed = hindsight?.assumed ?? []
   if (assumed.length > unconfirmed_max || assumed.some(({ node }) => node === undefined)) return podsInFlight
-  if (hindsight?.hasLostStatus(binding.pod) === true) return { name: "lost-write" }
+  if (hindsight?.hasLostStatus(binding.pod) === true) return lostWrite
   const preference: Preference = { type: "node.preferred", node: name }
   const problemIn = (view: View): string | undefined => preferenceRules.hasHighestScore.problem(view, preference)
   const search: Search = { nodes: scoredChanges }
