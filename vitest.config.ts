@@ -39,7 +39,7 @@ const simulations = [
   "properties/harness/engine/run/{event-triggers,simulator-version}.test.ts",
   "properties/harness/engine/{search,search/composition}.test.ts",
   "properties/harness/dev/fidelity/rerun-recording.test.ts",
-  "properties/harness/dev/strength/bug-search.test.ts",
+  "properties/harness/dev/strength/{allowances/play,bug-search,near-misses}.test.ts",
   "properties/harness/dev/strength/{code-mutation,generic-delays,lazy-components,simulated-suite}.integration.test.ts",
   "properties/harness/dev/strength/{trace-mutation,trace-mutation/recorded}.integration.test.ts"
 ]

@@ -8,6 +8,7 @@ import { canMeetClaims } from "#model/scheduler/devices/satisfiable.ts"
 import { unmetBy } from "#model/specification.ts"
 import { externalActor } from "#properties/framework/history/clients.ts"
 import { onlyNode } from "#properties/harness/engine/suite/components/shared/devices.ts"
+import { ExternalScheduler } from "#properties/testing/external-scheduler.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const driver = "gpu.example.com"
@@ -112,6 +113,24 @@ describe("the trace of an external scheduler", () => {
     expect(writing(allocated("db", [0, 2]), reserved()).check(id)).toContain("which default/web has")
     expect(writing(allocated("db", [0, 2]), byOther(99_999)).check(id)).toBe("allocation-unobserved")
     expect(writing(allocated("db", [0, 2]), byOther(1_000)).check(id)).toContain("which default/web has")
+  })
+
+  it("may leave a pod waiting until the next flush only after another pod's placement was abandoned", () => {
+    const boundAfter = (status, wait_ms) =>
+      new ExternalScheduler(["resourceclaims"])
+        .namespace({})
+        .put("deviceclasses", deviceClass)
+        .put("resourceslices", sliceOf([1, 1, 1, 1, 0]))
+        .put("resourceclaims", pair("web"))
+        .pod("db", { cpu: 64, resourceClaims: podOf("db").spec.resourceClaims, status })
+        .remove("db")
+        .pod("web", { resourceClaims: podOf("web").spec.resourceClaims })
+        .wait(wait_ms)
+        .bind("web", "a")
+        .check("binds-promptly", 0)
+    expect(boundAfter({ nominatedNodeName: "a" }, 300_000)).toBe("no-wake-up-for-abandoned-allocation")
+    expect(boundAfter({ nominatedNodeName: "a" }, 450_000)).toContain("it fits a")
+    expect(boundAfter({}, 300_000)).toContain("it fits a")
   })
 
   it("must reserve a claim on the node before the binding", () => {

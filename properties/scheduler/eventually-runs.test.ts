@@ -107,24 +107,24 @@ describe("a wake-up that Kubernetes omits", () => {
     )
   /** In each cluster, p then fits on node a. */
   const omitted = {
-    "selected-namespace": () => avoidingTeam().remove("q"),
-    "namespace-labels": () => avoidingTeam().namespace({ team: "b" }),
-    "terminating-pod": () => waiting(oneNode().pod("q", { nodeName: "a" }), spread).preempt("q"),
-    "node-selection": () =>
+    "no-wake-up-for-selected-namespace": () => avoidingTeam().remove("q"),
+    "no-wake-up-for-namespace-labels": () => avoidingTeam().namespace({ team: "b" }),
+    "no-wake-up-for-terminating-pod": () => waiting(oneNode().pod("q", { nodeName: "a" }), spread).preempt("q"),
+    "no-wake-up-for-node-selection": () =>
       waiting(oneNode().pod("q", { nodeName: "a" }), { ...spread, nodeSelector: { pool: "main" } }).node(
         "b",
         { unschedulable: true },
         { pool: "other" }
       ),
-    "last-affinity-match": () =>
+    "no-wake-up-for-last-affinity-match": () =>
       waiting(oneNode().pod("q", { nodeName: "b" }), required("podAffinity", term("web"))).remove("q"),
-    "one-of-several-terms": () =>
+    "no-wake-up-for-one-of-several-terms": () =>
       waiting(oneNode().pod("q", { nodeName: "a" }), required("podAntiAffinity", term("web"), term("db"))).remove("q"),
-    "deleted-node": () =>
+    "no-wake-up-for-deleted-node": () =>
       waiting(
         oneNode().pod("q", { ...required("podAntiAffinity", term("web", "pool")), app: "db", nodeName: "b" })
       ).removeNode("b"),
-    "node-outside-own-terms": () =>
+    "no-wake-up-for-node-outside-own-terms": () =>
       waiting(
         oneNode()
           .node("b", { unschedulable: true }, { zone: "a" })
@@ -132,8 +132,8 @@ describe("a wake-up that Kubernetes omits", () => {
       ).node("a", {}, { zone: "c" })
   }
 
-  it.each(Object.entries(omitted))("for a %s is counted, and allows one flush", (name, given) => {
-    expect(boundAfter(given(), 300_000)).toBe(`no-wake-up-for-${name}`)
+  it.each(Object.entries(omitted))("%s is counted, and allows one flush", (name, given) => {
+    expect(boundAfter(given(), 300_000)).toBe(name)
     expect(boundAfter(given(), 450_000)).toContain("it fits a")
   })
 

@@ -20,8 +20,8 @@ export class ExternalScheduler {
   readonly #pods = new Map<string, Written>()
   #at_ms = 0
 
-  constructor() {
-    this.event("world", { type: "run.started", workers: [], replaced: "scheduler" })
+  constructor(resources?: ReadonlyArray<string>) {
+    this.event("world", { type: "run.started", workers: [], replaced: "scheduler", ...(resources && { resources }) })
     this.event("machine/cp-0", { type: "process.started", process: "scheduler/external" })
     this.event("scheduler/external", { type: "elector.acquired" }, "kube-scheduler")
     this.event("world", { type: "operator.continued", cause: noWatch })

@@ -7,6 +7,7 @@ import { Monitors } from "#properties/harness/engine/check/monitors.ts"
 import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { Run } from "#properties/harness/engine/run.ts"
 import { externalActor, noWatch } from "#properties/framework/history/clients.ts"
+import type { Coverage } from "#properties/framework/history/coverage.ts"
 import { externalOnly } from "#properties/replaced.ts"
 import { Commits, type Given, lined } from "#properties/testing/history.ts"
 
@@ -64,6 +65,12 @@ export class Outcomes {
     for (const object of objects) this.#given.push(this.#commits.put(at_ms, resource, object))
     return this
   }
+  /** An object that existed before the recording began. */
+  seen(at_ms: number, resource: string, object: Written): this {
+    this.put(at_ms, resource, object)
+    Object.assign(this.#given.at(-1)![2], { type: "object.seen" })
+    return this
+  }
   /** Names the writer of the last change. */
   writtenBy(writer: string): this {
     Object.assign(this.#given.at(-1)![2], { writer })
@@ -94,6 +101,15 @@ export class Outcomes {
     return this.write(at_ms, "create", "events", objectOf("Event", "listed"), externalActor)
       .event(at_ms, "api-server/0", { type: "read.requested", agent: "manager", resource })
       .event(at_ms, "api-server/0", { type: "read.served", revision: this.#commits.revision })
+  }
+
+  /** Checks the events as a recording that ends `after_ms` after the last one. */
+  checkUntilEnd(id: string, after_ms: number, coverage?: Coverage): string {
+    const monitors = new Monitors(only(id), undefined, { coverage })
+    const lines = lined(this.#given)
+    const end_ms = lines.at(-1)!.at_ms + after_ms
+    const [broken] = [...monitors.onEvent(lines), ...monitors.atEnd(end_ms, { faultFreeSince_ms: 0, isAtRest: true })]
+    return verdict(broken?.message, monitors.cases[id]!)
   }
 
   /** Checks the events, and then quiescence `after_ms` after the last one. */

@@ -14,7 +14,8 @@ import type { KnownDefect } from "#properties/framework/property/known-defect.ts
 /** ASSUMED: as for --confirm. */
 const seeds_max = 3
 
-const inputOf = (file: string): RunInput => {
+/** The input of a scenario or of a saved input. */
+export const inputOfFile = (file: string): RunInput => {
   if (file.endsWith(".json")) return runInputOf(readSavedInput(file).input, file)
   const { application, checks, seed, steps } = readScenario(file)
   return withSimpleControlPlane(runInputFor(application, steps, seed, checks), {})
@@ -29,7 +30,7 @@ export const playDefect = async (
   kubernetes: Kubernetes,
   onMiss: (text: string) => void
 ): Promise<string> => {
-  const input = inputOf(packageFile(scenario))
+  const input = inputOfFile(packageFile(scenario))
   const why = whyNotPlayable(input)
   if (why !== undefined) return `Not playable: ${why}`
   const { script } = input

@@ -5,8 +5,8 @@ import { run } from "#properties/harness/engine/run.ts"
 
 const only = (id) => properties.filter((property) => property.id === id)
 
-it.each(nearMisses)("$allowance does not cover that $behaviour", ({ input, parts, violates }) => {
-  const options = { properties: only(violates), waitsFor: only("cluster.quiesces") }
+it.each(nearMisses)("$allowance does not cover that $behaviour", ({ hides, input, parts, violates }) => {
+  const options = { properties: only(violates), waitsFor: only("cluster.quiesces"), hides }
   expect(run(input(), options).broken?.message).toBeUndefined()
-  expect(run(input(), { ...options, parts }).broken?.id).toBe(violates)
+  expect(run(input(), { ...options, parts, collect: hides !== undefined }).all.map(({ id }) => id)).toContain(violates)
 })

@@ -34,12 +34,23 @@ const expansion = {
   ]
 }
 
-const waitingDriver = (queue: string, from_ms: number, wait_ms: number): NearMiss["parts"] =>
+const waiting = (process: string, queue: string, from_ms: number, wait_ms: number): NearMiss["parts"] =>
   withGenericDelay(
     "sleeping sync",
-    { process: "csi-driver", controller: undefined, queues: [queue] },
+    { process, controller: undefined, queues: [queue] },
     { from_ms, to_ms: from_ms + wait_ms }
   )
+
+const withCronJob = (spec: object): NearMiss["input"] => {
+  const template = { spec: { ...templateOf("job:1"), restartPolicy: "Never" } }
+  const cronJob = {
+    at_ms: 5_000,
+    type: "cronJob.create",
+    name: "backup",
+    spec: { ...spec, jobTemplate: { spec: { template } } }
+  }
+  return shortInput({ operations: [cronJob], topology: { resources: ["cronjobs"] }, safety_ms: 200_000 })
+}
 
 export const nearMisses: ReadonlyArray<NearMiss> = [
   {
@@ -66,7 +77,7 @@ export const nearMisses: ReadonlyArray<NearMiss> = [
     behaviour: "the provisioner waits for a minute although no call has failed",
     violates: "persistent-volume.immediate-claim-bound",
     input: shortInput({ operations: [claim], topology: { hasStorage: true }, safety_ms: 70_000 }),
-    parts: waitingDriver("csi-provisioner", claim.at_ms, 60_000)
+    parts: waiting("csi-driver", "csi-provisioner", claim.at_ms, 60_000)
   },
   {
     allowance: "retry-backoff",
@@ -77,6 +88,33 @@ export const nearMisses: ReadonlyArray<NearMiss> = [
       topology: { hasStorage: true },
       safety_ms: 135_000
     }),
-    parts: waitingDriver("csi-resizer", expansion.at_ms, 90_000)
+    parts: waiting("csi-driver", "csi-resizer", expansion.at_ms, 90_000)
+  },
+  {
+    allowance: "starting-deadline",
+    behaviour: "a CronJob whose deadline is a minute starts no Job",
+    violates: "cron-job.due-job-started",
+    input: withCronJob({ schedule: "*/2 * * * *", startingDeadlineSeconds: 60 }),
+    parts: { cronJob: { reconciles: () => false } }
+  },
+  {
+    allowance: "missed-time-overlooked",
+    behaviour: "a CronJob with an irregular schedule starts no Job for its first time",
+    violates: "cron-job.due-job-started",
+    input: withCronJob({ schedule: "1,2,30 * * * *" }),
+    parts: { cronJob: { reconciles: () => false } }
+  },
+  {
+    allowance: "retry-backoff",
+    behaviour: "the garbage collector waits for 90 s although no request has failed",
+    violates: "garbage-collector.ownerless-object-collected",
+    input: shortInput({
+      operations: [
+        { at_ms: 3_000, type: "replicaSet.create", name: "web", replicas: 1, template: templateOf("web:1") },
+        { at_ms: 20_000, type: "replicaSet.delete", name: "web" }
+      ],
+      safety_ms: 115_000
+    }),
+    parts: waiting("controller-manager", "garbage_collector_attempt_to_delete", 20_000, 90_000)
   }
 ]

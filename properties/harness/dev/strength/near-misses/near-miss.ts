@@ -1,5 +1,6 @@
 /** A near miss is the wrong behaviour that is closest to what an allowance accepts. The check must still report it. */
 import type { Parts } from "#impl/cluster.ts"
+import type { Component } from "#properties/framework/history/clients.ts"
 import { decodeRunInput, type RunInput } from "#properties/harness/engine/generators/run-input.ts"
 
 export interface NearMiss {
@@ -10,6 +11,8 @@ export interface NearMiss {
   readonly violates: string
   readonly input: () => RunInput
   readonly parts: Parts
+  /** For a property that only an external process is held to: the component to check as one. */
+  readonly hides?: Component
 }
 
 interface Steps {

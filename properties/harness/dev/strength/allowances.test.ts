@@ -1,0 +1,40 @@
+import { existsSync, readFileSync } from "node:fs"
+import { expect, it } from "vitest"
+import { allEvidence, allowanceNames } from "#properties/harness/dev/strength/allowances/evidence.ts"
+import { writtenInputs } from "#properties/harness/dev/strength/allowances/play.ts"
+import { nearMisses } from "#properties/harness/dev/strength/near-misses.ts"
+
+const all = allEvidence()
+const ofKind = (wanted) => all.filter(({ kind }) => kind === wanted)
+const repair = "run npm run build -- --cli, and then npm run allowances -- --find [SOURCE…]"
+
+it("each exemption and known defect has one row of evidence", () => {
+  expect(
+    all.map(({ allowance }) => allowance),
+    repair
+  ).toEqual(allowanceNames())
+})
+
+it("a new allowance has evidence", () => {
+  // This number may only fall.
+  expect(ofKind("none")).toHaveLength(8)
+})
+
+it("each test that is evidence expects its allowance", () => {
+  const expects = ({ allowance, source }) => readFileSync(source, "utf8").includes(`"${allowance}"`)
+  expect(ofKind("test").filter((evidence) => !expects(evidence))).toEqual([])
+})
+
+it("each input for a real component exists, and each written input is used", () => {
+  expect(ofKind("real").filter(({ source }) => !existsSync(source))).toEqual([])
+  const used = new Set(ofKind("input").map(({ source }) => source))
+  expect(
+    writtenInputs()
+      .map(({ name }) => name)
+      .filter((name) => !used.has(name))
+  ).toEqual([])
+})
+
+it("each near miss names an allowance", () => {
+  expect(allowanceNames()).toEqual(expect.arrayContaining(nearMisses.map(({ allowance }) => allowance)))
+})

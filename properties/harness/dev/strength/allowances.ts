@@ -1,0 +1,59 @@
+/**
+ * `npm run allowances` lists each exemption and known defect with its evidence and its planted near misses.
+ * `--find` plays stored inputs, and stores the first that shows an allowance whose evidence is missing or outdated.
+ * Its arguments are files, ids of cases or names in inputs.ndjson; by default it plays the written and saved inputs.
+ */
+import { existsSync, globSync } from "node:fs"
+import {
+  allEvidence,
+  allowanceNames,
+  exemptionNames,
+  isPlayed,
+  storeEvidence
+} from "#properties/harness/dev/strength/allowances/evidence.ts"
+import { evidenceIn, isShown, type Source, writtenInputs } from "#properties/harness/dev/strength/allowances/play.ts"
+import { nearMisses } from "#properties/harness/dev/strength/near-misses.ts"
+
+const list = (): void => {
+  const all = allEvidence()
+  const names = allowanceNames()
+  let lacking = 0
+  for (const name of names) {
+    const { kind = "none", property = "", source = "" } = all.find(({ allowance }) => allowance === name) ?? {}
+    if (kind === "none") lacking++
+    console.log(`${name.padEnd(38)}${kind.padEnd(6)}${source}${property && `, in ${property}`}`)
+    for (const { behaviour } of nearMisses.filter(({ allowance }) => allowance === name)) {
+      console.log(`${"".padEnd(38)}near miss: ${behaviour}`)
+    }
+  }
+  const exemptions = exemptionNames().length
+  console.log(`\n${exemptions} exemptions and ${names.length - exemptions} known defects; ${lacking} have no evidence`)
+}
+
+const sourceOf = (source: string): Source => {
+  if (writtenInputs().some(({ name }) => name === source)) return { kind: "input", source }
+  return { kind: existsSync(source) ? "file" : "case", source }
+}
+
+const find = (given: ReadonlyArray<string>): void => {
+  const valid = allEvidence().filter((evidence) => (isPlayed(evidence) ? isShown(evidence) : evidence.kind !== "none"))
+  const wanted = new Set(allowanceNames().filter((name) => !valid.some(({ allowance }) => allowance === name)))
+  const stored = [...writtenInputs().map(({ name }) => name), ...globSync("traces/{regressions,bugs}/*.json")]
+  for (const source of given.length > 0 ? given : stored) {
+    for (const evidence of wanted.size === 0 ? [] : evidenceIn(sourceOf(source))) {
+      if (!wanted.has(evidence.allowance) || !isShown(evidence)) continue
+      wanted.delete(evidence.allowance)
+      storeEvidence(evidence)
+      console.log(`${evidence.allowance}: ${source}`)
+    }
+  }
+  console.log(`No evidence for: ${[...wanted].join(", ") || "none"}`)
+}
+
+const [flag, ...rest] = process.argv.slice(2)
+if (flag === undefined) list()
+else if (flag === "--find") find(rest)
+else {
+  console.error("usage: npm run allowances -- [--find [SOURCE…]]")
+  process.exitCode = 64
+}

@@ -1,0 +1,79 @@
+/** Near misses of the kubelet. */
+import { Effect } from "effect"
+import { type NearMiss, shortInput } from "#properties/harness/dev/strength/near-misses/near-miss.ts"
+
+const main = { name: "main", image: "web:1" }
+const pod = (spec: object): object => ({ at_ms: 5_000, type: "pod.create", name: "web", spec })
+const manifest = {
+  at_ms: 20_000,
+  type: "manifest.write",
+  name: "agent",
+  node: "worker-1",
+  spec: { containers: [main] }
+}
+
+/** Its liveness probe begins to fail when its hook and its first sync have long ended. */
+const hangsAfterHook = shortInput({
+  operations: [
+    pod({
+      containers: [
+        {
+          ...main,
+          args: ["--hang-after-ms=15000"],
+          lifecycle: { postStart: { sleep: { seconds: 3 } } },
+          livenessProbe: { httpGet: { port: 8080 }, periodSeconds: 5, failureThreshold: 1 }
+        }
+      ],
+      restartPolicy: "Never",
+      terminationGracePeriodSeconds: 3
+    })
+  ],
+  safety_ms: 120_000
+})
+
+const sidecar = { ...main, name: "proxy", restartPolicy: "Always" }
+const worker = { name: "worker", image: "job:1", args: ["--run-ms=3600000"] }
+const crasher = { name: "crasher", image: "crasher:1", args: ["--run-ms=3000"] }
+
+export const nearMisses: ReadonlyArray<NearMiss> = [
+  {
+    allowance: "hook-in-progress",
+    behaviour: "a worker that waits for 80 s after a postStart hook has returned ignores a failed liveness probe",
+    violates: "kubelet.liveness-failure-kills",
+    input: hangsAfterHook,
+    parts: {
+      kubelet: { awaits: (awaited, wait) => (awaited === "postStart" ? Effect.tap(wait, Effect.sleep(80_000)) : wait) }
+    }
+  },
+  {
+    allowance: "sync-in-progress",
+    behaviour: "a liveness probe needs 15 failures more than its threshold",
+    violates: "kubelet.liveness-failure-kills",
+    input: hangsAfterHook,
+    parts: { kubelet: { thresholds: ({ failureThreshold = 3 }) => ({ success: 1, failure: failureThreshold + 15 }) } }
+  },
+  {
+    allowance: "recent-change",
+    behaviour: "a container beside a sidecar is neither restarted nor reported as waiting for three minutes",
+    violates: "kubelet.sidecars-running-or-waiting",
+    input: shortInput({
+      operations: [pod({ initContainers: [sidecar], containers: [worker, crasher] })],
+      safety_ms: 200_000
+    }),
+    parts: { kubelet: { shouldRestart: () => false } }
+  },
+  {
+    allowance: "rejected-or-preempted",
+    behaviour: "a static pod that fits is rejected",
+    violates: "kubelet.rejection-justified",
+    input: shortInput({ operations: [manifest], safety_ms: 30_000 }),
+    parts: { kubelet: { admit: () => ({ reason: "OutOfcpu", message: "Node didn't have enough resource: cpu" }) } }
+  },
+  {
+    allowance: "mirror-pod-refused",
+    behaviour: "a mirror pod that admission accepts is created after 30 s",
+    violates: "kubelet.mirror-pod-created-promptly",
+    input: shortInput({ operations: [manifest], safety_ms: 60_000 }),
+    parts: { kubelet: { shows: (creation) => Effect.andThen(Effect.sleep(30_000), creation) } }
+  }
+]
