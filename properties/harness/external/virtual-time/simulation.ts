@@ -73,6 +73,17 @@ const withoutHostDetails = (line: string): string =>
     .replace(/\b0x[0-9a-f]{9,12}\b|\b0x[0-9a-f]+(?=\?)/g, "0x…")
     .replace(/(\/plimsoll-[a-z]+)-\w{6}\//g, "$1/")
 
+const proxyVariables = ["HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY"].flatMap((name) => [name, name.toLowerCase()])
+
+/**
+ * No proxy exists in the simulation. Many operators copy these variables into their children, so NO_PROXY is set only
+ * if the program's own variables name a proxy.
+ */
+const withoutProxies = (own: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => ({
+  ...Object.fromEntries([...proxyVariables, "NO_PROXY", "no_proxy"].map((name) => [name, undefined])),
+  ...(proxyVariables.some((name) => own[name]) && { NO_PROXY: "*" })
+})
+
 export class Simulation implements SimulatedHost {
   readonly clock: VirtualClock
   readonly server: MemoryServer
@@ -177,8 +188,7 @@ export class Simulation implements SimulatedHost {
       const { signal, turn_max_ms } = this.#options
       const { identity, keepsAllOutput, logPath, onLine, unix_ms } = options
       const variables = {
-        // The host's proxy does not exist in the simulation.
-        NO_PROXY: "*",
+        ...withoutProxies(options.variables),
         ...options.variables,
         PLIMSOLL_CLOCK: String(unix_ms()),
         PLIMSOLL_SEED: String(identity.readUIntLE(0, identity.length)),
