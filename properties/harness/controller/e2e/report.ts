@@ -81,7 +81,7 @@ export const e2eReport = (concluding: Concluding): Report => {
       ...finding,
       waiver: waiverFor(input, { id: finding.property, objects: finding.objects })?.reason
     })),
-    warnings: [...session.warnings, ...knownSecrets.maskAll(conduct.warnings)].filter(
+    warnings: [...knownSecrets.maskAll(conduct.warnings), ...session.warnings].filter(
       ({ id }) => waiverFor(input, { id, objects: [] }) === undefined
     ),
     undecided: [...undecidedOf(concluding), ...session.undecided]
