@@ -79,7 +79,7 @@ const proxyVariables = ["HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY"].flatMap((name)
  * No proxy exists in the simulation. Many operators copy these variables into their children, so NO_PROXY is set only
  * if the program's own variables name a proxy.
  */
-const withoutProxies = (own: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => ({
+export const withoutProxies = (own: NodeJS.ProcessEnv = {}): NodeJS.ProcessEnv => ({
   ...Object.fromEntries([...proxyVariables, "NO_PROXY", "no_proxy"].map((name) => [name, undefined])),
   ...(proxyVariables.some((name) => own[name]) && { NO_PROXY: "*" })
 })
