@@ -55,7 +55,7 @@ export class Injector {
   /** Decides about an exit that no fault explains. */
   readonly #mayRestart: (how: string) => boolean
   /** The replica that has lost its Lease, and since when it can know that. */
-  #deposed: { readonly replica: number; readonly since_ms: number } | undefined
+  #deposed: { readonly replica: number; readonly since_ms: number; readonly hasExited?: true } | undefined
   #mayExit = false
   /** Ends the fault that hides a step until the next one. */
   #reveal: (() => void) | undefined
@@ -71,6 +71,8 @@ export class Injector {
   }
 
   onExit(how: string, replica: number): void {
+    // Its successor has never led, and may write before its election, such as to register its webhooks.
+    if (this.#deposed?.replica === replica) this.#deposed = { ...this.#deposed, hasExited: true }
     // A deposed leader exits by design, and the other replica goes on.
     if (replica !== this.stage.controller.leader) return
     const mustStay = !this.#mayExit && !this.stage.controller.isRenewalLate
@@ -96,7 +98,8 @@ export class Injector {
     }
     const { nth, request } = observer.onWrite(write)
     if (stage.busy === 0) stage.violated(observer.hotLoopOf(request))
-    const deposed_ms = this.#deposed?.replica === replica ? stage.clock.now_ms() - this.#deposed.since_ms : 0
+    const deposed = this.#deposed?.replica === replica && !this.#deposed.hasExited ? this.#deposed : undefined
+    const deposed_ms = deposed === undefined ? 0 : stage.clock.now_ms() - deposed.since_ms
     if (deposed_ms > controller.leaseDuration_ms + leeway_ms) {
       stage.violated({
         id: "operator.deposed-leader-stops",
