@@ -312,7 +312,7 @@ const campaignOf = async (search: Search, options: CampaignOptions): Promise<Cam
     unconfirmed: found.filter(isUnconfirmed),
     selfCheck: trials.selfCheck,
     notCompared: [...(baseline.reference?.unstable ?? []), ...trials.varying],
-    dismissed: [...(search.screening?.dismissed.values() ?? [])],
+    dismissed: search.screening?.unconfirmed ?? [],
     unfinished: [...(search.screening?.unfinished.values() ?? [])],
     stalls: [...search.stalls],
     versionChanges: search.versionChanges,

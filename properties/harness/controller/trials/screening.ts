@@ -23,7 +23,7 @@ export class Screening {
   readonly #session: Session
   readonly #unstable: ReadonlySet<string>
   readonly #samples: Baseline["samples"]
-  readonly #failures = new Map<string, number>()
+  readonly #failures = new Map<string, { readonly times: number; readonly message: string }>()
   #shrink_ms: number
 
   constructor(session: Session, { reference, samples }: Baseline, shrink_ms: number) {
@@ -31,6 +31,12 @@ export class Screening {
     this.#unstable = reference?.instability ?? new Set()
     this.#samples = samples
     this.#shrink_ms = shrink_ms
+  }
+
+  /** The messages of the suspicions that no trial has confirmed, also those that were not given up yet. */
+  get unconfirmed(): ReadonlyArray<string> {
+    const { sightings } = this.#session.tally
+    return [...this.#failures].filter(([cause]) => !sightings.has(cause)).map(([, { message }]) => message)
   }
 
   planFor(workload: Workload, faults: ReadonlyArray<ControllerFault>, seed: number): TrialPlan {
@@ -92,8 +98,9 @@ export class Screening {
     this.#shrink_ms -= performance.now() - began_ms
     if (found === undefined && session.signal.aborted) return void this.unfinished.set(cause, suspected.broken.message)
     if (found === undefined) {
-      this.#failures.set(cause, (this.#failures.get(cause) ?? 0) + 1)
-      if (isFinal || this.#failures.get(cause) === failures_max) this.dismissed.set(cause, suspected.broken.message)
+      const times = (this.#failures.get(cause)?.times ?? 0) + 1
+      this.#failures.set(cause, { times, message: suspected.broken.message })
+      if (isFinal || times === failures_max) this.dismissed.set(cause, suspected.broken.message)
       return
     }
     session.tally.observe(found)
