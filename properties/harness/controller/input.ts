@@ -11,7 +11,7 @@ import { readApplication } from "#properties/harness/manifests/read-application.
 import { readSettings } from "#properties/harness/manifests/settings.ts"
 import { loadChoice } from "#properties/harness/engine/mode/user-properties.ts"
 import { readWithSamples } from "#properties/harness/controller/sample-files.ts"
-import { divide, withRequiredFields } from "#properties/harness/controller/trials/samples.ts"
+import { divide, withImages, withRequiredFields } from "#properties/harness/controller/trials/samples.ts"
 import {
   findController,
   type Shipped,
@@ -174,6 +174,15 @@ const installCommand = ({ chart, source, sources }: Read, samples: ReadonlyArray
     : applyCommand(paths, chart) + (isMixed ? " # without the samples" : "")
 }
 
+const changeNote = (
+  lead: string,
+  before: ReadonlyArray<ScriptObject>,
+  after: ReadonlyArray<ScriptObject>
+): ReadonlyArray<string> => {
+  const changed = after.filter((sample) => !before.includes(sample)).map(subjectOf)
+  return changed.length === 0 ? [] : [`${lead} ${changed.join(", ")}`]
+}
+
 /** Rejects with BadInput. */
 export const readControllerInput = async (flags: ControllerFlags): Promise<ControllerInput> => {
   if (flags.filename.length + flags.kustomize.length === 0) {
@@ -188,8 +197,8 @@ export const readControllerInput = async (flags: ControllerFlags): Promise<Contr
   checkDefinitions(read, shipped)
   const { application, samples: given } = divide({ ...read, application: { ...read.application, objects } }, shipped)
   const completes = shipped !== undefined && scenario === undefined
-  const samples = given.map((sample) => (completes ? withRequiredFields(sample, application) : sample))
-  const completed = samples.filter((sample) => !given.includes(sample)).map(subjectOf)
+  const filled = scenario === undefined ? given.map(withImages) : given
+  const samples = filled.map((sample) => (completes ? withRequiredFields(sample, application) : sample))
   return {
     ...read,
     application,
@@ -197,6 +206,10 @@ export const readControllerInput = async (flags: ControllerFlags): Promise<Contr
     shipped,
     install: installCommand(read, given),
     waivers: [...read.waivers, ...(flags.config === undefined ? [] : readSettings(flags.config).waivers)],
-    notes: [...read.notes, ...(completed.length === 0 ? [] : [`added required fields to ${completed.join(", ")}`])]
+    notes: [
+      ...read.notes,
+      ...changeNote("replaced the placeholder of an image in", given, filled),
+      ...changeNote("added required fields to", filled, samples)
+    ]
   }
 }

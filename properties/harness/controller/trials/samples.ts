@@ -10,6 +10,7 @@ import { rootSlot } from "#properties/harness/controller/trials/sequences/fields
 import { definitionOf, schemaOfObject } from "#properties/harness/controller/trials/sequences/schemas.ts"
 import { completed } from "#properties/harness/controller/trials/sequences/values.ts"
 import type { Shipped } from "#properties/harness/controller/trials/shipped/controller-workload.ts"
+import { isMapping } from "#properties/harness/engine/files/documents.ts"
 import { originOf } from "#properties/harness/manifests/render/manifest.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 
@@ -79,5 +80,23 @@ export const withRequiredFields = (sample: ScriptObject, { objects }: Applicatio
   const root = rootSlot(given, schemaOfObject(given, objects))
   const required = [...new Set([...(root.schema.required ?? []), ...("spec" in given ? ["spec"] : [])])]
   const whole = completed({ ...root, schema: { ...root.schema, required } }) as ScriptObject
+  return equal(whole, sample) ? sample : whole
+}
+
+/** "${IMAGE}", "$REGISTRY/web", "<image>" or "ko://…". Another invalid name may be right for a custom kind. */
+const imagePlaceholder = /\$[{(A-Z]|<.+>|^ko:\/\//
+
+const filledIn = (value: unknown, key = ""): unknown => {
+  if (Array.isArray(value)) return value.map((item) => filledIn(item))
+  if (isMapping(value))
+    return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, filledIn(item, name)]))
+  return /(^i|I)mage$/.test(key) && typeof value === "string" && imagePlaceholder.test(value)
+    ? "example.com/image:1.0"
+    : value
+}
+
+/** A sample often leaves its image to the reader or to a script. Returns the same object if it has no placeholder. */
+export const withImages = (sample: ScriptObject): ScriptObject => {
+  const whole = filledIn(sample) as ScriptObject
   return equal(whole, sample) ? sample : whole
 }
