@@ -135,13 +135,20 @@ const writtenLog = ({ baseline: { first } }: Campaign, { out }: ModeContext): st
   return writtenIfPossible(path, () => writeText(path, lines.join(""), true))
 }
 
+const scheduleHint = (created: Campaign["baseline"]["created"]): string => {
+  if (created?.laterTimer_ms === undefined) return ""
+  const remedy = "give it a sample whose schedule is due within --horizon-minutes"
+  return `; its next timer is due in ${duration(created.laterTimer_ms)}, so ${remedy}`
+}
+
 /** Why the trials say little about the controller, if they do. */
 const whyIdle = ({ campaign: { baseline, exploration }, input }: Checked): string | undefined => {
   const { created, first, samples, workload } = baseline
   if (exploration?.hasActed !== true) {
-    if (writesIn(first.records) === 0) return "the controller wrote nothing, so there was nothing to check"
+    if (writesIn(first.records) === 0)
+      return `the controller wrote nothing, so there was nothing to check${scheduleHint(created)}`
     if (samples.length === 0 && input.source === undefined) return "there is no sample object; add one with -f"
-    if (exploration !== undefined || ignoresWorkload(first.records, workload)) {
+    if ((exploration?.sequences ?? 0) > 0 || ignoresWorkload(first.records, workload)) {
       return "the controller wrote only at its start, and no step caused a write; check what it watches"
     }
   }

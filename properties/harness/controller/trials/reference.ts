@@ -60,6 +60,8 @@ export interface StepRecord {
   readonly ended_ms?: number
   /** On virtual time: how long after the step a timer of the controller last changed the state. */
   readonly timedChange_ms?: number | undefined
+  /** On virtual time: how long after the step the first timer beyond the horizon is due, apart from resyncs. */
+  readonly laterTimer_ms?: number | undefined
   /** On virtual time: the families, and "KEY PATH" of the fields, that changed on a schedule. */
   readonly scheduled?: ReadonlyArray<string>
 }

@@ -33,7 +33,9 @@ export interface Repair {
   readonly isTooLate: boolean
 }
 
-export interface Settled extends Required<Pick<StepRecord, "ended_ms" | "timedChange_ms" | "scheduled">> {
+export interface Settled extends Required<
+  Pick<StepRecord, "ended_ms" | "laterTimer_ms" | "timedChange_ms" | "scheduled">
+> {
   readonly repair: Repair | undefined
 }
 
@@ -61,6 +63,8 @@ export class VirtualSettling {
   #hindered_ms: number
   /** When a timer of the controller last changed the state. */
   #timedChange_ms: number | undefined
+  /** When its first timer beyond the horizon is due. */
+  #laterTimer_ms: number | undefined
   #repair: Repair | undefined
 
   constructor(stage: Stage, expectation: VirtualExpectation) {
@@ -89,6 +93,7 @@ export class VirtualSettling {
     }
     const timing = {
       ended_ms: this.#now_ms,
+      laterTimer_ms: this.#laterTimer_ms && this.#laterTimer_ms - began_ms,
       timedChange_ms: this.#timedChange_ms && this.#timedChange_ms - began_ms,
       scheduled: this.#scheduled(began_ms)
     }
@@ -143,6 +148,9 @@ export class VirtualSettling {
     while (!stage.signal.aborted) {
       const timers = await this.#simulation.timers()
       const awaited = timers.filter(({ due_ms }) => due_ms <= horizonEnd_ms)
+      this.#laterTimer_ms = timers.find(
+        ({ due_ms, purpose }) => purpose === "work" && due_ms > began_ms + horizon_ms
+      )?.due_ms
       const isPolling = polling.repeats(awaited, this.#now_ms) && wrong === undefined
       const next_ms = isPolling ? Infinity : (timers[0]?.due_ms ?? Infinity)
       if (next_ms > horizonEnd_ms && this.#now_ms >= clusterEnd_ms) break

@@ -104,7 +104,7 @@ export interface TrialResult {
   }
 }
 
-type Timing = Pick<StepRecord, "ended_ms" | "timedChange_ms" | "scheduled">
+type Timing = Pick<StepRecord, "ended_ms" | "laterTimer_ms" | "timedChange_ms" | "scheduled">
 
 /** How long a state that is as expected must last before the next step. */
 const betweenSteps_ms = 150
