@@ -171,7 +171,8 @@ describe("a controller", () => {
 
   it("gets a warning for a late repair", async () => {
     const { status, text } = await check(scenario(), "--faults=refuse --horizon-minutes=3", "ignore-error", "2m")
-    expect(text).toContain("only a timer of the controller repairs this, after 2.0 min")
+    // One trial refuses both the first attempt and its repetition.
+    expect(text).toContain("only a timer of the controller repairs this, after 4.0 min")
     expect(status).toBe(0)
   })
 
