@@ -5,7 +5,8 @@
  */
 import { Effect } from "effect"
 import type { Informer, Informers } from "#impl/informer.ts"
-import { devicesByNode, type NodeDevices } from "#impl/scheduler/devices/pools.ts"
+import { type NodeDevices, Pools } from "#impl/scheduler/devices/pools.ts"
+import type { NodeInfo } from "#impl/scheduler/node-info.ts"
 import { keyOf } from "#model/kinds.ts"
 import {
   type Allocation,
@@ -33,7 +34,7 @@ export class Devices {
   readonly #written = new Map<string, ResourceClaim>()
   /** By the uid of the claim. */
   readonly #inFlight = new Map<string, Allocation>()
-  #byNode: ReadonlyMap<string, NodeDevices> | undefined
+  #pools: Pools | undefined
 
   constructor(informers: Informers["Service"], notify: (event: DeviceEvent) => void) {
     this.#claims = informers.of("resourceclaims")
@@ -48,7 +49,7 @@ export class Devices {
     const classChanged = (): void => notify({ kind: "deviceClassChanged" })
     this.#classes.addHandlers({ added: classChanged, updated: classChanged })
     const sliceChanged = (): void => {
-      this.#byNode = undefined
+      this.#pools = undefined
       notify({ kind: "deviceSliceChanged" })
     }
     this.#slices.addHandlers({ added: sliceChanged, updated: sliceChanged, deleted: sliceChanged })
@@ -90,9 +91,9 @@ export class Devices {
 
   readonly classOf = (name: string): DeviceClass | undefined => this.#classes.get(name)
 
-  on(node: string): NodeDevices | undefined {
-    this.#byNode ??= devicesByNode(this.#slices.values())
-    return this.#byNode.get(node)
+  on(node: NodeInfo): NodeDevices {
+    this.#pools ??= new Pools(this.#slices.values())
+    return this.#pools.on(node)
   }
 
   /** The ids of the devices that are not free. */

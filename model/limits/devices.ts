@@ -10,6 +10,8 @@ export const consumers_max = 256 // ResourceClaimReservedForMaxSize; k8s.io/api/
 export const sliceDevices_max = 128 // ResourceSliceMaxDevices; k8s.io/api/resource/v1, v1.36
 /** The alternatives of one request. */
 export const subRequests_max = 8 // FirstAvailableDeviceRequestMaxSize; k8s.io/api/resource/v1, v1.36
+/** The weight of the score for the earlier alternatives of requests. */
+export const alternativesWeight = 2 // applyDynamicResources; pkg/scheduler/apis/config/v1, v1.36
 /** The JSON of the parameters of one configuration. */
 export const parameters_max_bytes = 10_240 // OpaqueParametersMaxLength; k8s.io/api/resource/v1, v1.36
 /** The attributes and capacities of one device together. */

@@ -1,7 +1,7 @@
 import fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { allocate } from "#impl/scheduler/devices/allocator.ts"
-import { devicesByNode } from "#impl/scheduler/devices/pools.ts"
+import { Pools } from "#impl/scheduler/devices/pools.ts"
 import { deleteProtection } from "#model/objects/devices.ts"
 import { specification } from "#model/scheduler/devices/decision.ts"
 import { canMeetClaims } from "#model/scheduler/devices/satisfiable.ts"
@@ -22,9 +22,15 @@ const sliceOf = (sizes) => {
   const spec = { driver, nodeName: "a", pool: { name: "a", generation: 1, resourceSliceCount: 1 }, devices }
   return objectOf("ResourceSlice", "a", { spec }, { namespace: undefined })
 }
-const requestOf = ([count, size], index) => {
+const requestOf = ([count, size, kind], index) => {
   const selectors = [{ cel: { expression: `device.attributes["${driver}"].size >= ${size}` } }]
-  return { name: `r${index}`, exactly: { deviceClassName: "gpu", count, selectors } }
+  const exactly = { deviceClassName: "gpu", count, selectors }
+  const firstAvailable = [
+    { ...exactly, name: "first" },
+    { name: "second", deviceClassName: "gpu", count: 3 - count }
+  ]
+  if (kind === "alternatives") return { name: `r${index}`, firstAvailable }
+  return { name: `r${index}`, exactly: { ...exactly, ...(kind === "admin" && { adminAccess: true }) } }
 }
 const claimOf = (name, requests, constraints = []) =>
   objectOf("ResourceClaim", name, { spec: { devices: { requests: requests.map(requestOf), constraints } } })
@@ -41,7 +47,8 @@ const sameBus = { matchAttribute: `${driver}/bus` }
 
 it("the allocator and the rules agree on which claims can be met", () => {
   const sizes = fc.array(fc.nat(2), { minLength: 2, maxLength: 8 })
-  const requests = fc.array(fc.tuple(fc.integer({ min: 1, max: 2 }), fc.nat(2)), { minLength: 1, maxLength: 3 })
+  const kinds = fc.constantFrom("exact", "exact", "alternatives", "admin")
+  const requests = fc.array(fc.tuple(fc.integer({ min: 1, max: 2 }), fc.nat(2), kinds), { minLength: 1, maxLength: 3 })
   const constraints = fc.subarray([{ ...sameBus, requests: ["r0"] }, sameBus, { matchAttribute: `${driver}/size` }])
   const results = fc.sample(fc.tuple(sizes, requests, constraints), { seed: 1, numRuns: 500 }).map(([all, ...spec]) => {
     const view = {
@@ -51,7 +58,7 @@ it("the allocator and the rules agree on which claims can be met", () => {
       slices: [sliceOf(all)]
     }
     const demand = { claims: view.claims, classOf: () => deviceClass, allocated: new Set() }
-    const allocation = allocate(demand, "a", devicesByNode(view.slices).get("a"))?.get("web")
+    const allocation = allocate(demand, "a", new Pools(view.slices).on({ name: "a", labels: {} }))?.get("web")
     expect(canMeetClaims(view, view.pod, node)).toBe(allocation !== undefined)
     if (allocation === undefined) return false
     const write = { type: "claim.allocated", name: "web", uids: ["web"], node: "a", isProtected: true }
@@ -101,6 +108,28 @@ describe("the trace of an external scheduler", () => {
     ["isProtected", [0, 2], []]
   ])("gives %s for the devices %j", (result, devices, finalizers = undefined) => {
     expect(writing(allocated("web", devices, finalizers)).check("scheduler.allocation-meets-claim")).toContain(result)
+  })
+
+  it.each([
+    ["stateAdminAccess", (devices) => ({ results: devices.results.map((one) => ({ ...one, adminAccess: true })) })],
+    ["areConfigured", (devices) => ({ ...devices, config: [{ source: "FromClass", opaque: { driver } }] })]
+  ])("gives %s for an allocation with more than the claim asks for", (result, changed) => {
+    const claim = allocated("web", [0, 2])
+    claim.status.allocation.devices = changed(claim.status.allocation.devices)
+    expect(writing(claim).check("scheduler.allocation-meets-claim")).toContain(result)
+  })
+
+  it("must restrict an allocation to the nodes that its slice selects", () => {
+    const nodeSelector = { nodeSelectorTerms: [{ matchExpressions: [{ key: "rack", operator: "Exists" }] }] }
+    const { spec, ...slice } = sliceOf([1, 1, 1])
+    const withSelector = (given) => {
+      const claim = allocated("web", [0, 2])
+      claim.status.allocation.nodeSelector = given
+      const trace = start().put(1, "resourceslices", { ...slice, spec: { ...spec, nodeName: undefined, nodeSelector } })
+      return writing(claim, trace).check("scheduler.allocation-meets-claim")
+    }
+    expect(withSelector(nodeSelector)).toBe("held")
+    expect(withSelector(undefined)).toContain("areOffered")
   })
 
   it("may repeat only an allocation that the scheduler need not know", () => {

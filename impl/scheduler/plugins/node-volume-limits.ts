@@ -13,12 +13,16 @@ export const nodeVolumeLimits: Plugin = {
   filter: ({ pod }, { volumes }) => {
     const podClaims = claimsOf(pod)
     if (podClaims.length === 0 || volumes === undefined) return undefined
+    const isOfCsi = (key: string): boolean => {
+      const volume = volumes.volumeOf(key)
+      return volume === undefined || volume.spec.csi !== undefined
+    }
     return ({ name, pods }) => {
       const limit = volumes.limitOf(name)
       if (limit === undefined) return undefined
       const claimsOnNode = new Set<string>()
-      for (const other of pods.values()) for (const key of claimsOf(other.pod)) claimsOnNode.add(key)
-      const newClaimCount = new Set(podClaims.filter((key) => !claimsOnNode.has(key))).size
+      for (const other of pods.values()) for (const key of claimsOf(other.pod).filter(isOfCsi)) claimsOnNode.add(key)
+      const newClaimCount = new Set(podClaims.filter((key) => isOfCsi(key) && !claimsOnNode.has(key))).size
       return newClaimCount > 0 && claimsOnNode.size + newClaimCount > limit ? limitExceeded : undefined
     }
   },

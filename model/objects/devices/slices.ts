@@ -75,7 +75,10 @@ const validateNodes = (spec: Spec): Causes => {
     ...requiredIf(given.length === 0, "spec", oneForm),
     ...invalidIf(given.length > 1, "spec", `{${given.join(", ")}}`, `${oneForm}, but multiple fields are set`),
     ...optionalText("spec.nodeName", spec.nodeName, dnsSubdomain),
-    ...ifPresent(spec.nodeSelector, "spec.nodeSelector", validateNodeSelector)
+    ...ifPresent(spec.nodeSelector, "spec.nodeSelector", validateNodeSelector),
+    ...ifPresent(spec.nodeSelector?.nodeSelectorTerms, "spec.nodeSelector.nodeSelectorTerms", (terms, field) =>
+      invalidIf(terms.length > 1, field, terms, "must have exactly one node selector term")
+    )
   ]
 }
 

@@ -1,5 +1,6 @@
-/** The fields of Dynamic Resource Allocation. Those that were stable in 1.34 are modelled, for the slices of a node. */
+/** The fields of Dynamic Resource Allocation. Those that are stable in 1.36 are modelled. */
 import {
+  assuming,
   each,
   type Gap,
   gateIsOff,
@@ -11,9 +12,8 @@ import {
 } from "#model/objects/fields/row.ts"
 
 const scheduler = modelled("scheduler")
-const forDriver = noEffect(
-  "The API server validates its form. Then only the driver reads it, and is assumed to accept it"
-)
+const forDriver = assuming(scheduler, "The driver accepts each configuration")
+const tolerations = noEffect("The field applies only to a device's taints, which have a row")
 
 /** The scheduler may give the devices that such a field frees or takes to any other pod. */
 const lacking = (says: string, rest: Partial<Gap> = {}): Row =>
@@ -26,7 +26,6 @@ const lacking = (says: string, rest: Partial<Gap> = {}): Row =>
     ...rest
   })
 
-const withoutNode = lacking("Only the devices of a ResourceSlice with a nodeName are allocated", { isStricter: true })
 const partitions = lacking("Devices consume no shared counters")
 const shares = lacking("A device is allocated whole, whatever capacity a request names", { isStricter: true })
 
@@ -45,27 +44,31 @@ export const deviceFields: Table = {
     ...each("matchAttribute requests", scheduler),
     distinctAttribute: lacking("A constraint with distinctAttribute is ignored")
   },
-  DeviceRequest: {
-    ...each("exactly name", scheduler),
-    firstAvailable: lacking("A request with firstAvailable needs no device")
+  DeviceRequest: each("exactly firstAvailable name", scheduler),
+  DeviceSubRequest: {
+    ...each("allocationMode count deviceClassName name selectors", scheduler),
+    capacity: shares,
+    tolerations
   },
   ExactDeviceRequest: {
-    ...each("allocationMode count deviceClassName selectors", scheduler),
-    adminAccess: lacking("A request with adminAccess needs no device"),
+    ...each("adminAccess allocationMode count deviceClassName selectors", scheduler),
     capacity: shares,
-    tolerations: noEffect("The field applies only to a device's taints, which have a row")
+    tolerations
   },
   ResourceSliceSpec: {
-    ...each("devices driver nodeName pool", scheduler),
-    ...each("allNodes nodeSelector perDeviceNodeSelection", withoutNode),
+    ...each("allNodes devices driver nodeName nodeSelector pool", scheduler),
+    perDeviceNodeSelection: lacking("The devices of a slice with perDeviceNodeSelection are not allocated", {
+      isStricter: true
+    }),
     sharedCounters: partitions
   },
   Device: {
     ...each("attributes capacity name", scheduler),
     ...each(
-      "allNodes nodeName nodeSelector bindsToNode",
-      noEffect("The field applies only to a slice without a nodeName")
+      "allNodes nodeName nodeSelector",
+      noEffect("The field applies only with perDeviceNodeSelection, which has a row")
     ),
+    bindsToNode: lacking("A device with bindsToNode does not tie its claim to one node"),
     ...each("bindingConditions bindingFailureConditions", lacking("A binding waits for no condition of a device")),
     allowMultipleAllocations: shares,
     consumesCounters: partitions,

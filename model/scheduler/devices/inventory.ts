@@ -14,7 +14,9 @@ import {
   type ResourceSlice
 } from "#model/objects/devices.ts"
 import { attributeOf, evaluateSelectors } from "#model/objects/devices/selectors.ts"
+import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { isSelectedBy } from "#model/scheduler/fit.ts"
 
 /** True if the scheduler reads and writes PVCs or ResourceClaims before it binds the pod. */
 export const hasAnyClaims = (pod: Pod): boolean => hasClaims(pod) || hasDeviceClaims(pod)
@@ -33,11 +35,18 @@ export interface Offered {
 
 export type Request = NonNullable<DeviceRequest["exactly"]> & { readonly name: string }
 
-/** The requests that the rules cover. */
-export const requestsIn = ({ spec }: ResourceClaim): ReadonlyArray<Request> =>
-  (spec.devices?.requests ?? []).flatMap(({ exactly, name }) =>
-    exactly && !exactly.adminAccess ? { ...exactly, name } : []
+/** For each request, the ways to meet it. An alternative has the name REQUEST/ALTERNATIVE, as in an allocation. */
+export const alternativesIn = ({ spec }: ResourceClaim): ReadonlyArray<ReadonlyArray<Request>> =>
+  (spec.devices?.requests ?? []).map(({ exactly, firstAvailable = [], name }) =>
+    exactly ? [{ ...exactly, name }] : firstAvailable.map((one) => ({ ...one, name: `${name}/${one.name}` }))
   )
+
+/** The requests and their alternatives. */
+export const requestsIn = (claim: ResourceClaim): ReadonlyArray<Request> => alternativesIn(claim).flat()
+
+/** True if a constraint or a configuration with these names of requests applies to the request. */
+export const appliesTo = (names: ReadonlyArray<string> | undefined, { name }: Pick<Request, "name">): boolean =>
+  names === undefined || names.length === 0 || names.includes(name) || names.includes(name.split("/")[0]!)
 
 export const devicesIn = ({ spec: { devices = [], driver, pool } }: ResourceSlice): ReadonlyArray<Offered> =>
   devices.map((device) => ({ id: deviceId({ driver, pool: pool.name, device: device.name }), driver, device }))
@@ -50,8 +59,15 @@ export const isCurrent = (all: ReadonlyArray<ResourceSlice>, { spec: { driver, p
   return newest.length === pool.resourceSliceCount && new Set(ids).size === ids.length
 }
 
-export const offeredOn = ({ slices }: Inventory, node: string): ReadonlyArray<Offered> =>
-  slices.filter((slice) => slice.spec.nodeName === node && isCurrent(slices, slice)).flatMap(devicesIn)
+const reaches = ({ spec: { allNodes, nodeName, nodeSelector } }: ResourceSlice, node: string | Node): boolean => {
+  if (typeof node === "string") return allNodes === true || nodeName === node
+  if (nodeSelector !== undefined) return isSelectedBy(nodeSelector.nodeSelectorTerms, node)
+  return allNodes === true || nodeName === node.metadata.name
+}
+
+/** Given only the node's name, this leaves out the slices with a nodeSelector. */
+export const offeredOn = ({ slices }: Inventory, node: string | Node): ReadonlyArray<Offered> =>
+  slices.filter((slice) => reaches(slice, node) && isCurrent(slices, slice)).flatMap(devicesIn)
 
 export const allocatedIds = (claims: ReadonlyArray<ResourceClaim>): ReadonlySet<string> =>
   new Set(claims.flatMap(({ status }) => exclusiveDevices(status.allocation)))
@@ -71,7 +87,8 @@ export interface Constraint {
 export const constraintsOf = (claim: ResourceClaim): ReadonlyArray<Constraint> =>
   (claim.spec.devices?.constraints ?? []).flatMap(({ matchAttribute: attribute, requests = [] }) => {
     if (attribute === undefined) return []
-    return { attribute, requests: requests.length > 0 ? requests : requestsIn(claim).map(({ name }) => name) }
+    const constrained = requestsIn(claim).filter((request) => appliesTo(requests, request))
+    return { attribute, requests: constrained.map(({ name }) => name) }
   })
 
 /** The type and the value of the attribute as one string. Undefined if the device lacks it. */

@@ -11,6 +11,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import {
   allocatedIds,
+  alternativesIn,
   type Constraint,
   constraintsOf,
   devicesIn,
@@ -18,6 +19,7 @@ import {
   isCurrent,
   type Offered,
   offeredOn,
+  type Request,
   requestsIn,
   selection,
   valueOf
@@ -62,23 +64,40 @@ const isSolvable = (units: ReadonlyArray<Unit>): boolean => {
   return [...values].some((value) => isSolvable(units.map((unit) => withValue(unit, constraint, value))))
 }
 
-const unitsOf = (
+/** For each request of the claim, the units of each of its alternatives. */
+type Choices = ReadonlyArray<ReadonlyArray<ReadonlyArray<Unit>>>
+
+/** `idForAdmin` says with which other units one with administrative access competes for a device. */
+const choicesOf = (
   inventory: Inventory,
   claim: ResourceClaim,
-  node: string,
-  taken: ReadonlySet<string>
-): ReadonlyArray<Unit> => {
-  const ofClaim = constraintsOf(claim)
+  node: Node,
+  idForAdmin: (id: string) => string
+): Choices => {
+  const [ofClaim, taken] = [constraintsOf(claim), allocatedIds(inventory.claims)]
   const offered = offeredOn(inventory, node)
-  return requestsIn(claim).flatMap((request) => {
+  const unitsOf = (request: Request): ReadonlyArray<Unit> => {
     const selected = offered.filter((device) => selection(inventory, request, device) === true)
     const count = request.allocationMode === "All" ? Math.max(1, selected.length) : (request.count ?? 1)
     const unit: Unit = {
-      candidates: selected.filter(({ id }) => !taken.has(id)),
+      candidates: request.adminAccess
+        ? selected.map((device) => ({ ...device, id: idForAdmin(device.id) }))
+        : selected.filter(({ id }) => !taken.has(id)),
       constraints: ofClaim.filter(({ requests }) => requests.includes(request.name))
     }
     return Array.from({ length: Math.min(count, allocatedDevices_max + 1) }, () => unit)
-  })
+  }
+  return alternativesIn(claim).map((alternatives) => alternatives.map(unitsOf))
+}
+
+/** True if the claims can be met beside `chosen`, of which `ofClaim` units belong to the first claim. */
+const hasSolution = (claims: ReadonlyArray<Choices>, chosen: ReadonlyArray<Unit> = [], ofClaim = 0): boolean => {
+  if (ofClaim > allocatedDevices_max || !isSolvable(chosen)) return false
+  const [claim, ...others] = claims
+  if (claim === undefined) return true
+  const [alternatives, ...later] = claim
+  if (alternatives === undefined) return hasSolution(others, chosen)
+  return alternatives.some((units) => hasSolution([later, ...others], [...chosen, ...units], ofClaim + units.length))
 }
 
 /** An error on any node ends the whole scheduling cycle. */
@@ -99,10 +118,11 @@ export const claimsIn = ({ claims }: Inventory, pod: Pod): ReadonlyArray<Resourc
   entriesOf(pod).map((entry) => claimFor(pod, entry, (key) => claims.find((claim) => keyOf(claim) === key)))
 
 const isUsable = (claim: ResourceClaim | undefined): claim is ResourceClaim =>
-  claim !== undefined &&
-  !hasDeletionTimestamp(claim) &&
-  consumersOf(claim).length < consumers_max &&
-  requestsIn(claim).length === (claim.spec.devices?.requests ?? []).length
+  claim !== undefined && !hasDeletionTimestamp(claim) && consumersOf(claim).length < consumers_max
+
+/** The scheduler needs the class of every alternative, even of one that it would not choose. */
+const hasClasses = ({ classes }: Inventory, claim: ResourceClaim): boolean =>
+  requestsIn(claim).every(({ deviceClassName }) => classes.some(({ metadata }) => metadata.name === deviceClassName))
 
 /** False if the claims surely exclude the node as they are. */
 export const mayMeetClaims = (inventory: Inventory, pod: Pod, node: Node): boolean => {
@@ -110,8 +130,8 @@ export const mayMeetClaims = (inventory: Inventory, pod: Pod, node: Node): boole
   if (!claims.every((claim) => claim !== undefined)) return false
   const open = claims.filter((claim) => !isAvailableOn(claim, node))
   if (open.some(({ status }) => status.allocation !== undefined)) return false
-  const taken = allocatedIds(inventory.claims)
-  return isSolvable(open.flatMap((claim) => unitsOf(inventory, claim, node.metadata.name, taken)))
+  // Administrative access can share a device with another claim.
+  return hasSolution(open.map((claim) => choicesOf(inventory, claim, node, (id) => `${keyOf(claim)} ${id}`)))
 }
 
 /** True if the claims surely allow the node. The scheduler deallocates a claim elsewhere that no other pod uses. */
@@ -120,8 +140,6 @@ export const canMeetClaims = (inventory: Inventory, pod: Pod, node: Node): boole
   if (!claims.every(isUsable)) return false
   const open = claims.filter((claim) => !isAvailableOn(claim, node))
   if (open.flatMap(consumersOf).some(({ uid }) => uid !== pod.metadata.uid)) return false
-  const taken = allocatedIds(inventory.claims)
-  const units = open.map((claim) => unitsOf(inventory, claim, node.metadata.name, taken))
-  if (units.some(({ length }) => length > allocatedDevices_max)) return false
-  return isSolvable(units.flat()) && !open.some((claim) => mayCauseError(inventory, claim))
+  if (open.some((claim) => !hasClasses(inventory, claim) || mayCauseError(inventory, claim))) return false
+  return hasSolution(open.map((claim) => choicesOf(inventory, claim, node, (id) => id)))
 }

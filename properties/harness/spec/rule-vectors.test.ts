@@ -53,6 +53,8 @@ const filterWith = (plugin) => (input) => {
 }
 const scoreWith = (plugin) => (input) => {
   const snapshot = snapshotFor(input)
+  // The filter chooses the devices that the score judges.
+  for (const node of snapshot.nodes) snapshot.deviceAttempt?.filter(node)
   const scores = plugin.score(podInfo(input.pod), snapshot.nodes, snapshot)
   return scores === undefined ? null : Object.fromEntries(snapshot.nodes.map(({ name }, i) => [name, scores[i]]))
 }

@@ -18,6 +18,12 @@ const nodeOf = ({ nodeSelector }: Allocation): string => {
   return equal(nodeSelector?.nodeSelectorTerms, [term]) ? name : ""
 }
 
+const requirementsOf = (allocation: Allocation): { readonly requirements?: ReadonlyArray<unknown> } => {
+  const [term, ...others] = allocation.nodeSelector?.nodeSelectorTerms ?? []
+  if (term === undefined || others.length > 0 || nodeOf(allocation) !== "") return {}
+  return { requirements: [...(term.matchExpressions ?? []), ...(term.matchFields ?? [])] }
+}
+
 const writeOf = (commit: Commit): Write | undefined => {
   if (commit.resource !== "resourceclaims") return undefined
   const claim = commit.object as ResourceClaim
@@ -26,13 +32,15 @@ const writeOf = (commit: Commit): Write | undefined => {
   if (removed.length > 0) return { type: "claim.released", name, uids: uidsOf(removed) }
   if (!allocates) return added.length === 0 ? undefined : { type: "claim.reserved", name, uids: uidsOf(added) }
   const allocation = claim.status.allocation!
-  const results = allocation.devices?.results ?? []
+  const { config, results = [] } = allocation.devices ?? {}
   return {
     type: "claim.allocated",
     name,
     uids: uidsOf(added),
     node: nodeOf(allocation),
     results,
+    ...(config !== undefined && { config }),
+    ...requirementsOf(allocation),
     isProtected: hasDeleteProtection(claim)
   }
 }
@@ -60,7 +68,7 @@ const deviceScheduler = cachedComponent<View, Write>({
 
 export const claimWritesAreAllowed: Property = allowed(deviceScheduler, {
   id: "scheduler.allocation-meets-claim",
-  says: "the scheduler gives a claim free devices of one node that meet its requests, and reserves it only for its pod",
+  says: "the scheduler gives a claim free devices that meet its requests, and reserves it only for its pod",
   needs: [writersAndFaults],
   conditions: { "claim.allocated": "all", "claim.reserved": "all", "claim.released": "all" }
 })

@@ -134,7 +134,6 @@ const notGenerated = {
     /^services healthCheckNodePort/,
     /\.matchFields/
   ],
-  "it is not modelled, so the rules only skip what has it": [/^resourceclaims .*\.adminAccess$/],
   "it is only compared with another template, or looked for in any kind": [
     / template$/,
     / template\.(\$patch|metadata\.(annotations|finalizers))/,

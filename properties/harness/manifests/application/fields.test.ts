@@ -89,9 +89,14 @@ describe("check -f", () => {
     expect((await restarted(2)).verdict).toBe("held")
   })
 
-  it("is inconclusive about a request with alternatives", async () => {
-    const request = { firstAvailable: [{ name: "any", deviceClassName: "gpu.example.com" }] }
-    expectInconclusive(await run([web(devices), card(request)], { cluster: withCards(1) }), "firstAvailable")
+  it("is inconclusive about a request for a share of a device", async () => {
+    const request = {
+      firstAvailable: [{ name: "any", deviceClassName: "gpu.example.com", capacity: { requests: { memory: "1Gi" } } }]
+    }
+    expectInconclusive(
+      await run([web(devices), card(request)], { cluster: withCards(1) }),
+      "firstAvailable[0].capacity"
+    )
   })
 
   it("holds with a waiver, which is stale without the field", async () => {

@@ -74,3 +74,25 @@ export const deviceClaims: Inputs<DeviceCluster> = {
   },
   generated: [8, anyCluster]
 }
+
+/** The last alternative is any device, and every node has a free one. */
+const preferring = (nodes: ReadonlyArray<string>, ...first: ReadonlyArray<object>): DeviceCluster => {
+  const firstAvailable = [...first, request(1)].map((one, i) => ({ name: `a${i}`, ...one }))
+  return cluster(nodes, [], { requests: [{ name: "r0", firstAvailable }] })
+}
+
+export const alternativeClaims: Inputs<DeviceCluster> = {
+  chosen: {
+    "a preferred model": preferring(["aa", "b", "ab"], request(1, "b")),
+    "a preferred device that another claim has": preferring(["ba", "b", "a"], request(1, "b")),
+    "three alternatives": preferring(["aa", "b", "bb"], request(2), request(1, "b"))
+  },
+  generated: [
+    8,
+    ({ list, pick }) =>
+      preferring(
+        list(3, 3, () => list(2, 4, () => pick(["a", "b"])).join("")),
+        ...list(1, 3, () => request(pick([1, 2, 3]), pick(["a", "b"])))
+      )
+  ]
+}

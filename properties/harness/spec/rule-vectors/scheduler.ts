@@ -2,6 +2,7 @@
 import { claimsOf } from "#model/objects/volume-constants.ts"
 import { canMeetClaims } from "#model/scheduler/devices/satisfiable.ts"
 import { deviceClaims, type DeviceCluster } from "#properties/harness/spec/rule-vectors/device-inputs.ts"
+import { deviceScores } from "#properties/harness/spec/rule-vectors/device-scores.ts"
 import * as interPod from "#properties/harness/spec/rule-vectors/inter-pod-inputs.ts"
 import * as inputs from "#properties/harness/spec/rule-vectors/node-inputs.ts"
 import { exactly, type Inputs, type RuleFile, ruleFile } from "#properties/harness/spec/rule-vectors/rule-file.ts"
@@ -118,6 +119,7 @@ const filters = (): ReadonlyArray<RuleFile> => [
 ]
 
 const scorers = (): ReadonlyArray<RuleFile> => [
+  deviceScores(),
   score("TaintToleration", "tainttoleration/taint_toleration.go", inputs.taints(["PreferNoSchedule"]),
     "A node with n untolerated PreferNoSchedule taints scores 100 - floor(100 * n / the highest n)."),
   score("NodeAffinity", "nodeaffinity/node_affinity.go", inputs.preferredNodeAffinity,

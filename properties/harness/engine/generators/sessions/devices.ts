@@ -2,6 +2,8 @@
 import fc from "fast-check"
 import type { MachineDevice } from "#model/events/node-template.ts"
 import type { SessionStep } from "#model/events/operations/sessions.ts"
+import { adminAccessLabel } from "#model/objects/devices/claims.ts"
+import { namespace } from "#properties/harness/engine/generators/operations/objects.ts"
 import { logUniform } from "#properties/harness/engine/generators/numbers.ts"
 import {
   attribute,
@@ -42,12 +44,22 @@ export const gpus = (count: number): ReadonlyArray<MachineDevice> =>
   }))
 
 const deviceClassName = "gpu"
+const opaque = { driver: gpuDriver, parameters: { sharing: "none" } }
 const deviceClass = createDeviceClass(deviceClassName)
 const isSmall = `${attribute("model")} == "small"`
 const sameBus = [{ matchAttribute: `${gpuDriver}/bus` }]
 
 const requesting = (...requests: ReadonlyArray<Fields>): Fields => ({
   requests: requests.map((exactly, index) => ({ name: `r${index}`, exactly: { deviceClassName, ...exactly } }))
+})
+
+const preferring = (first: Fields, second: Fields): Fields => ({
+  requests: [
+    {
+      name: "r0",
+      firstAvailable: [first, second].map((one, index) => ({ name: `a${index}`, deviceClassName, ...one }))
+    }
+  ]
 })
 
 const demand: fc.Arbitrary<Fields> = fc.oneof(
@@ -59,7 +71,15 @@ const demand: fc.Arbitrary<Fields> = fc.oneof(
     requesting({ allocationMode: "All" }),
     requesting({}, selecting(hasMemory("40Gi"))),
     { ...requesting({ count: 2 }), constraints: sameBus },
-    { ...requesting({}, { count: 2 }), constraints: [{ ...sameBus[0], requests: ["r1"] }] }
+    { ...requesting({}, { count: 2 }), constraints: [{ ...sameBus[0], requests: ["r1"] }] },
+    requesting({ adminAccess: true }),
+    requesting({ adminAccess: true, allocationMode: "All" }),
+    preferring({ allocationMode: "All", ...selecting(isSmall) }, {}),
+    {
+      ...preferring({ count: 2 }, selecting(isSmall)),
+      constraints: [{ ...sameBus[0], requests: ["r0/a0"] }],
+      config: [{ requests: ["r0/a1"], opaque }]
+    }
   )
 )
 
@@ -117,6 +137,17 @@ const removeOne = (resource: string, index: number): Steps => [
   remove(resource, `{{all.items.${index}.metadata.name}}`)
 ]
 
+/** A slice with one device that several nodes can reach. */
+const sharedSlice = (name: string, nodes: Fields): SessionStep => {
+  const { driver, ...device } = gpus(1)[0]!
+  const pool = { name, generation: 1, resourceSliceCount: 1 }
+  return create("resourceslices", named(name, { spec: { driver, ...nodes, pool, devices: [device] } }))
+}
+
+const awayFrom = (node: string): Fields => ({
+  nodeSelectorTerms: [{ matchExpressions: [{ key: "kubernetes.io/hostname", operator: "NotIn", values: [node] }] }]
+})
+
 const clusterChanges = (nodes: ReadonlyArray<string>): fc.Arbitrary<Steps> =>
   fc.tuple(fc.nat(2), fc.constantFrom(...nodes), logUniform(10, 8_000)).chain(([index, node, pause_ms]) => {
     const cordon = (unschedulable: boolean): SessionStep => patch("nodes", node, { spec: { unschedulable } })
@@ -127,9 +158,14 @@ const clusterChanges = (nodes: ReadonlyArray<string>): fc.Arbitrary<Steps> =>
       removeOne("resourceslices", index),
       [remove("deviceclasses", deviceClassName), after(pause_ms, deviceClass)],
       [select(isSmall), after(pause_ms, select("true"))],
-      [cordon(true), after(pause_ms, cordon(false))]
+      [cordon(true), after(pause_ms, cordon(false))],
+      [patch("deviceclasses", deviceClassName, { spec: { config: [{ opaque }] } })],
+      [sharedSlice("fabric", { allNodes: true })],
+      [sharedSlice("rack", { nodeSelector: awayFrom(node) })]
     )
   })
+
+const allowsAdmins = patch("namespaces", namespace, { metadata: { labels: { [adminAccessLabel]: "true" } } })
 
 /** The first steps in any order, and then changes with pauses. Most of those are `usual`. */
 const sessionOf = (
@@ -146,7 +182,7 @@ const sessionOf = (
     .map(([pause_ms, [step, ...rest]]) => [after(pause_ms, step!), ...rest])
   return fc
     .tuple(start, fc.array(delayed, { minLength: 4, maxLength: 14, size: "max" }))
-    .map(([steps, changes]) => [...steps, ...changes.flat()])
+    .map(([steps, changes]) => [allowsAdmins, ...steps, ...changes.flat()])
 }
 
 /** Pods refer to one or both of two claims, or of two templates. */
