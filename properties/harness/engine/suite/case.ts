@@ -30,7 +30,14 @@ export interface Write {
 }
 
 /** The groups of the derived cases. */
-export type Family = "failed-writes" | "long-failures" | "restarts" | "stale-caches" | "expired-watches" | "at-rest"
+export type Family =
+  | "failed-writes"
+  | "long-failures"
+  | "restarts"
+  | "stale-caches"
+  | "expired-watches"
+  | "undone-changes"
+  | "at-rest"
 
 /** What the author of a suite writes. */
 export interface Situation {
@@ -61,6 +68,8 @@ export interface Situation {
    * seconds counts among the long failures.
    */
   readonly defects?: Readonly<Partial<Record<Family, string>>>
+  /** True if the change is a patch that cannot be reverted, as when the component deletes the object. */
+  readonly isIrreversible?: boolean
   /** True if a correct implementation may do nothing after the change. The outcome says what it must not do. */
   readonly needsNoWork?: boolean
 }

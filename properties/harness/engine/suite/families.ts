@@ -10,6 +10,7 @@ import {
 } from "#properties/harness/engine/suite/case.ts"
 import { held_ms, heldWatch, lead_ms, missedByWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 import { unlessDefect, withoutDeadlines } from "#properties/harness/engine/suite/outcomes.ts"
+import { undoneCase } from "#properties/harness/engine/suite/undone-changes.ts"
 
 const touchedAfter_ms = 2_000
 /** ASSUMED: the write has been committed, and a sync has not sent many more. */
@@ -146,6 +147,9 @@ const whileDown = ({ process }: Suite, situation: Situation): ReadonlyArray<Deri
   return [{ ...situation, family: "restarts", name: `${situation.name} while the process is down`, faults }]
 }
 
+const undone = (suite: Suite, situation: Situation): ReadonlyArray<Derived> =>
+  undoneCase(suite, situation).map((derived) => ({ ...derived, family: "undone-changes" }))
+
 /** A run usually ends soon after its work is done, which is too early to tell a loop of writes from a few retries. */
 const atRest = (situation: Situation): ReadonlyArray<Derived> => {
   const { lasts_ms = 0, writes: [write] = [] } = situation
@@ -165,12 +169,12 @@ export const withOutcomeUnderFault = (derived: Derived): Derived => {
   }
 }
 
-/** Only the situations of the group "watches" are missed by a watch, or by a process that is down. */
+/** Only the situations of the group "watches" are missed by a watch or by a process that is down, or undone. */
 export const derivedCases = (suite: Suite): ReadonlyArray<Derived & { readonly feature: string }> =>
   Object.entries(suite.groups).flatMap(([feature, situations]) =>
     situations.flatMap((situation) => {
       const ofWrites = situation.writes?.flatMap((write) => casesOfWrite(suite, situation, write)) ?? []
-      const misses = feature === "watches" ? [withExpiredWatch, whileDown] : []
+      const misses = feature === "watches" ? [withExpiredWatch, whileDown, undone] : []
       const missed = misses.flatMap((family) => family(suite, situation))
       const delayed = [...ofWrites, ...missed].map(withOutcomeUnderFault)
       return [...delayed, ...atRest(situation)].map((derived) => ({ ...derived, feature }))

@@ -154,6 +154,7 @@ export const garbageCollectorSuite: Suite = {
       },
       {
         name: "An object gets an owner that does not exist",
+        isIrreversible: true,
         given: [createPod("pod", manual())],
         when: [patch("pods", "pod", { metadata: goneOwner })],
         ends: pods(0)
@@ -211,6 +212,7 @@ export const namespaceSuite: Suite = {
       },
       {
         name: "The last finalizer in a terminating namespace is removed",
+        isIrreversible: true,
         given: [...filled(owner("held", held)), deleteNamespace],
         when: [inNamespace(elsewhere, patch(maps, "held", released))],
         timeline: never([...counted("namespaces", 1), ...present("held")]),

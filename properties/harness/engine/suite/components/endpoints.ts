@@ -58,6 +58,7 @@ const addresses = (ready: number, notReady = 0, having: Fields = {}): Counts => 
 ]
 const onPort = (port: Fields): Counts => countedItems(resource, "subsets", 1, { ports: [port], addresses: [{}] })
 const hasLabels = (labels: Fields): Counts => counted(resource, 1, { metadata: { labels } })
+const managedBy = "endpoints.kubernetes.io/managed-by"
 const leftAlone = { needsNoWork: true, ends: withDeleted(counted(resource, 0)) }
 
 const listing: ReadonlyArray<Situation> = [
@@ -110,6 +111,15 @@ const listing: ReadonlyArray<Situation> = [
     name: "A named targetPort has a subset for each number, and none for a pod that lacks it",
     given: [byName, pod(), ...[8081, 8082].map((port) => pod(`port-${port}`, withContainerPorts(webPort(port))))],
     ends: [...addresses(2), ...onPort({ port: 8081 }), ...onPort({ port: 8082 })]
+  },
+  {
+    name: "After a restart, Endpoints without a Service are deleted, unless they record a leader election",
+    given: [
+      create(resource, named("leftover", {}, { labels: { [managedBy]: "endpoint-controller" } })),
+      create(resource, named("lock", {}, { annotations: { "control-plane.alpha.kubernetes.io/leader": "{}" } }))
+    ],
+    faults: [{ type: "process.crash", at_ms: 4_000, process: controllerManager, restart_ms: 500 }],
+    ends: [...counted(resource, 1), ...counted(resource, 1, { metadata: { name: "lock" } })]
   }
 ]
 
@@ -134,9 +144,16 @@ const watches: ReadonlyArray<Situation> = [
     ends: hasLabels({ team: "shop" })
   },
   {
+    name: "A Service's label gets another value",
+    given: [...usual, relabel("services", "web", { team: "shop" })],
+    when: [relabel("services", "web", { team: "mail" })],
+    ends: hasLabels({ team: "mail" })
+  },
+  {
     name: "A Service is deleted",
     given: usual,
     when: [remove("services", "web")],
+    writes: [{ verb: "delete", resource, does: "deletes Endpoints" }],
     ends: counted(resource, 0)
   },
   {
@@ -173,6 +190,15 @@ const watches: ReadonlyArray<Situation> = [
     given: twoPods,
     when: [create(resource, named("web")), after(2_000, service())],
     ends: addresses(2)
+  },
+  {
+    name: "A user removes the controller's label from the Endpoints, and the Service gets an annotation",
+    given: usual,
+    when: [
+      relabel(resource, "web", { [managedBy]: null }),
+      after(2_000, patch("services", "web", { metadata: { annotations: { team: "shop" } } }))
+    ],
+    ends: hasLabels({ [managedBy]: "endpoint-controller" })
   },
   {
     name: "A user empties the Endpoints, and a pod is added",

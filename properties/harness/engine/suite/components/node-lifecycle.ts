@@ -1,5 +1,7 @@
 /** The cases of the node lifecycle controller and of taint eviction. Each has its own machines. */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
+import { excludeDisruptionLabel } from "#model/limits/controllers/node-lifecycle.ts"
+import { zoneLabel } from "#model/objects/taints.ts"
 import {
   after,
   bind,
@@ -10,7 +12,7 @@ import {
   podSpecWith,
   remove
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { CaseFault, Situation, Suite } from "#properties/harness/engine/suite/case.ts"
+import { type CaseFault, caseId, type Situation, type Suite } from "#properties/harness/engine/suite/case.ts"
 import {
   change,
   controllerManager,
@@ -21,11 +23,14 @@ import {
   own,
   ownWorker,
   patchStatus,
+  range,
+  relabel,
   removeNow,
   reserved,
   toleratesReserved
 } from "#properties/harness/engine/suite/objects.ts"
 import {
+  atLeast,
   type Counts,
   firstBetween,
   never,
@@ -259,6 +264,80 @@ const heartbeats: ReadonlyArray<Situation> = [
   }
 ]
 
+const inOwnZone = (name: string): SessionStep => createNode(name, { labels: { [zoneLabel]: caseId } })
+const reportsNotReady = (second: number): SessionStep =>
+  patchStatus("nodes", node, {
+    conditions: [{ type: "Ready", status: "False", lastHeartbeatTime: `2000-01-01T00:00:0${second}Z` }]
+  })
+const notReady = (count = 1): Counts => withTaint("not-ready", "NoExecute", count)
+
+const zones: ReadonlyArray<Situation> = [
+  {
+    name: "A Node that is not ready falls silent and reports again, and its taint follows",
+    given: [inOwnZone(node), reportsNotReady(1)],
+    when: [after(marked_ms + 10_000, reportsNotReady(2))],
+    timeline: [
+      ...sometime([...unreachable(), ...notReady(0)], { from_ms: -40_000, until_ms: 0 }),
+      ...sometime([...unreachable(0), ...notReady()], { until_ms: 30_000 })
+    ],
+    ends: counted("nodes", 1)
+  },
+  {
+    name: "A ready pod is bound to a Node that is not ready",
+    given: [
+      inOwnZone(node),
+      reportsNotReady(1),
+      createPod("pod", manual({ tolerations: [{ operator: "Exists" }] })),
+      patchStatus("pods", "pod", { conditions: [{ type: "Ready", status: "True" }] })
+    ],
+    when: [after(15_000, bind("pod", { metadata: { name: "pod" }, target: { name: node } }))],
+    timeline: sometime(podIsReady("False"), { until_ms: 15_000 }),
+    ends: isKept
+  },
+  {
+    name: "Three silent nodes that are excluded from the disruption checks do not stop the evictions of their zone",
+    workers: ["a", "b", "c", "d"].map((name) => ownWorker(name)),
+    given: ["a", "b", "c"].map((name) => relabel("nodes", own(name), { [excludeDisruptionLabel]: "" })),
+    faults: ["a", "b", "c"].map((name) => silent(name, marked_ms + 20_000, 4_000)),
+    timeline: sometime(unreachable(3)),
+    ends: recovered
+  },
+  {
+    name: "A Node moves to a new zone, and is tainted there when it falls silent",
+    given: [inOwnZone(node), after(10_000, relabel("nodes", node, { [zoneLabel]: own("new") }))],
+    timeline: sometime(unreachable(), { until_ms: marked_ms + 10_000 }),
+    ends: unknown()
+  },
+  {
+    name: "Most of a zone of 51 nodes falls silent, and the nodes are tainted at the lower rate",
+    workers: one,
+    given: range(50).map((index) => inOwnZone(own(`silent-${index}`))),
+    isAlone: true,
+    timeline: [
+      ...sometime(atLeast(unreachable()), { until_ms: 200_000 }),
+      ...never(atLeast(unreachable(4)), { until_ms: 200_000 })
+    ],
+    ends: unknown(50)
+  },
+  {
+    name: "The request that marks a Node Unknown fails for ten seconds",
+    given: [inOwnZone(node)],
+    faults: (["update", "patch"] as const).map((verb) => ({
+      type: "request.fail",
+      at_ms: 58_000,
+      process: controllerManager,
+      verb,
+      resource: "nodes/status",
+      nth: 1,
+      outcome: "error",
+      duration_ms: 10_000
+    })),
+    isAlone: true,
+    lasts_ms: 30_000,
+    ends: unknown()
+  }
+]
+
 const cordon = (isCordoned: boolean): SessionStep => change("nodes", node, { unschedulable: isCordoned })
 const cordonTaint = (count: number): Counts => withTaint("unschedulable", "NoSchedule", count)
 
@@ -355,5 +434,5 @@ export const nodeLifecycleSuite: Suite = {
   process: controllerManager,
   subject: "pods",
   retired: { "node-5e9267": "node-c69549" },
-  groups: { eviction, conditions, heartbeats, watches }
+  groups: { eviction, conditions, heartbeats, zones, watches }
 }

@@ -22,10 +22,13 @@ import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import {
   allocatedClaim,
   allocationOn,
+  allowsAdmins,
   claims,
   claimWith,
+  gpuClass,
   oneDevice,
   otherConsumer,
+  request,
   reservedOnlyFor,
   setStatus
 } from "#properties/harness/engine/suite/components/shared/devices.ts"
@@ -57,10 +60,19 @@ const pod = (spec: Fields, name = "pod", metadata: Fields = {}): SessionStep =>
   kept(name, createPod(name, manual(spec), metadata))
 const fromTemplate = pod(withTemplates("gpu"))
 const user = (name = "pod"): SessionStep => pod(withClaims("gpu"), name)
-const boundUser: Steps = [
+const bound = (spec: Fields): Steps => [
   createNode(node),
-  pod({ ...withClaims("gpu"), nodeName: node, tolerations: [{ operator: "Exists" }] })
+  pod({ ...spec, nodeName: node, tolerations: [{ operator: "Exists" }] })
 ]
+const boundUser = bound(withClaims("gpu"))
+const hasStatuses = (...resourceClaimStatuses: ReadonlyArray<Fields>): SessionStep =>
+  patchStatus("pods", "pod", { resourceClaimStatuses })
+const specialDevices = {
+  requests: [
+    request({ adminAccess: true }),
+    { name: "other", firstAvailable: [{ name: "any", deviceClassName: gpuClass }] }
+  ]
+}
 const consumer = (name = "pod"): Fields => ({ resource: "pods", name, uid: `{{${name}.metadata.uid}}` })
 const reserved = (...others: ReadonlyArray<Fields>): Steps => allocatedClaim("gpu", node, [consumer(), ...others])
 const finish = (phase: string): SessionStep => patchStatus("pods", "pod", { phase })
@@ -157,6 +169,7 @@ const watches: ReadonlyArray<Situation> = [
     name: "A claim is allocated after its pod was bound",
     given: boundUser,
     when: allocatedClaim("gpu", node, []),
+    writes: [{ verb: "update", resource: `${claims}/status`, does: "reserves a claim" }],
     ends: reservedOnlyFor("pod")
   },
   {
@@ -213,6 +226,54 @@ const templates: ReadonlyArray<Situation> = [
     when: [template],
     ...stays(noClaim)
   },
+  {
+    name: "A pod's status says that its entry needs no claim",
+    given: [...bound(withTemplates("gpu")), hasStatuses({ name: "gpu" })],
+    when: [template],
+    ...stays(noClaim)
+  },
+  {
+    name: "A pod's status says that one of its two entries needs no claim",
+    given: [...bound(withTemplates("gpu", "nic")), hasStatuses({ name: "gpu" })],
+    when: [template, secondTemplate],
+    ends: [...counted(claims, 1), ...counted(claims, 1, { metadata: { annotations: { [entryAnnotation]: "nic" } } })]
+  },
+  {
+    name: "A pod's status names a claim that the pod does not own",
+    given: [
+      createDeviceClaim("other", oneDevice),
+      pod(withTemplates("gpu", "nic")),
+      hasStatuses({ name: "gpu", resourceClaimName: "other" })
+    ],
+    when: [template, secondTemplate],
+    ends: createdSince(counted(claims, 1, generated))
+  },
+  {
+    name: "A pod owns a claim that is for none of its entries",
+    given: [
+      fromTemplate,
+      createDeviceClaim("other", oneDevice, { ownerReferences: [ownerReference("pod", { controller: true })] })
+    ],
+    when: [template],
+    ends: hasNewClaim
+  },
+  {
+    name: "A claim gets the alternatives and the administrative access of its template",
+    given: [allowsAdmins, after(1_000, createClaimTemplate("gpu", specialDevices)), createPod("plain", manual())],
+    when: [fromTemplate],
+    ends: counted(claims, 1, { spec: { devices: specialDevices } })
+  },
+  {
+    name: "A bound pod has a claim template, and names a claim that does not exist",
+    given: [template],
+    when: bound({
+      resourceClaims: [
+        { name: "gpu", resourceClaimTemplateName: "gpu" },
+        { name: "nic", resourceClaimName: "absent" }
+      ]
+    }),
+    ends: hasNewClaim
+  },
   { name: "A pod names a claim that does not exist", given: [template], when: [user()], ...stays(noClaim) }
 ]
 
@@ -248,6 +309,12 @@ const reservations: ReadonlyArray<Situation> = [
     isAlone: true,
     timeline: throughout(unlessDefect("finished-pod-reserved-again", reservedOnlyFor("other")), untilRemoval),
     ends: reservedOnlyFor("other")
+  },
+  {
+    name: "A claim is reserved for an earlier pod of the same name",
+    given: [user()],
+    when: allocatedClaim("gpu", node, [{ ...consumer(), uid: "earlier" }]),
+    ends: isReleased
   },
   {
     name: "A claim is deleted while a pod uses it",

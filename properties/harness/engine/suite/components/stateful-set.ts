@@ -209,6 +209,7 @@ const watches: ReadonlyArray<Situation> = [
   { name: "An orphan with a higher ordinal is added", given, when: [webPod("web-5")], ends: podsAt(0, 1) },
   {
     name: "An orphan's labels change so that it matches",
+    isIrreversible: true,
     given: [...given, podOf("other", "web-5")],
     when: [relabel("pods", "web-5", labelled("web"))],
     ends: podsAt(0, 1)

@@ -153,6 +153,7 @@ export const ttlSuite: Suite = {
     watches: [
       {
         name: "A finished Job gets a lifetime",
+        isIrreversible: true,
         given: [finishing()],
         when: [withLifetime(0)],
         writes: [{ verb: "delete", resource: "jobs", does: "deletes a Job" }],

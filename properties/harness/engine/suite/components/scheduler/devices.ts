@@ -1,6 +1,4 @@
 /** The cases in which a pod claims devices. A case does the part of the driver and of the claim controller. */
-import type { SessionStep } from "#model/events/operations/sessions.ts"
-import { deleteProtection } from "#model/objects/devices.ts"
 import {
   attribute,
   createDeviceClaim,
@@ -14,7 +12,6 @@ import {
 import {
   after,
   create,
-  type Fields,
   held,
   kept,
   named,
@@ -23,6 +20,32 @@ import {
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation } from "#properties/harness/engine/suite/case.ts"
+import {
+  arrives,
+  b,
+  base,
+  claim,
+  deviceClass,
+  firstHalf,
+  gets,
+  hasDevices,
+  isLarge,
+  isUnallocated,
+  large,
+  numbered,
+  onBus,
+  pod,
+  sameBus,
+  slice,
+  sliceOfB,
+  slices,
+  small,
+  taken,
+  twoOnOneBus,
+  waits
+} from "#properties/harness/engine/suite/components/scheduler/devices/layout.ts"
+import { requestKinds } from "#properties/harness/engine/suite/components/scheduler/devices/requests.ts"
+import { sharedSlices } from "#properties/harness/engine/suite/components/scheduler/devices/shared-slices.ts"
 import {
   a,
   boundPod,
@@ -44,72 +67,17 @@ import {
 import {
   allocatedClaim,
   claims,
-  claimWith,
   gpuClass,
   oneDevice,
-  onlyNode,
   otherConsumer,
   request,
   reservedOnlyFor,
   setStatus
 } from "#properties/harness/engine/suite/components/shared/devices.ts"
 import { change, counted, own, patchStatus, range, removeByForce } from "#properties/harness/engine/suite/objects.ts"
-import { type Counts, countedItems, unlessDefect } from "#properties/harness/engine/suite/outcomes.ts"
+import { countedItems, unlessDefect } from "#properties/harness/engine/suite/outcomes.ts"
 import { heldWatch, missedByWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 import { deleted, replaced, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
-
-const b = own("b")
-const slices = "resourceslices"
-
-const numbered = (devices: ReadonlyArray<Fields>): ReadonlyArray<Fields> =>
-  devices.map((device, index) => ({ name: `gpu-${index}`, ...device }))
-
-const slice = (devices: ReadonlyArray<Fields>, { name = a, nodeName = a, ...pool }: Fields = {}): SessionStep => {
-  const spec = {
-    driver: gpuDriver,
-    nodeName,
-    pool: { name: nodeName, generation: 1, resourceSliceCount: 1, ...pool },
-    devices: numbered(devices)
-  }
-  return create(slices, named(name as string, { spec }))
-}
-
-const small = { attributes: { model: { string: "small" } }, capacity: { memory: { value: "16Gi" } } }
-const large = { attributes: { model: { string: "large" } }, capacity: { memory: { value: "80Gi" } } }
-const isLarge = `${attribute("model")} == "large"`
-const onBus = (int: number, name = "bus"): Fields => ({ attributes: { [name]: { int } } })
-const sameBus = { matchAttribute: `${gpuDriver}/bus` }
-const twoOnOneBus = createDeviceClaim("gpu", { requests: [request({ count: 2 })], constraints: [sameBus] })
-
-const deviceClass = createDeviceClass(gpuClass)
-const claim = (exactly: Fields = {}, name = "gpu"): SessionStep =>
-  createDeviceClaim(name, { requests: [request(exactly)] })
-const pod = (name = "pod", claimName = "gpu"): SessionStep => newPod({ spec: withClaims(claimName) }, name)
-const base: Steps = [openNode(a), deviceClass]
-const taken = allocatedClaim("other", a, [otherConsumer])
-const sliceOfB = slice([small], { name: b, nodeName: b })
-const firstHalf = slice([small], { resourceSliceCount: 2 })
-
-const hasDevices = (...indexes: ReadonlyArray<number>): Counts => {
-  const results = { $only: indexes.map((index) => ({ driver: gpuDriver, pool: a, device: `gpu-${index}` })) }
-  const allocation = { devices: { results }, nodeSelector: onlyNode(a) }
-  return [
-    ...isBound(),
-    ...claimWith({ allocation, reservedFor: [{ name: "pod" }] }, { finalizers: [deleteProtection] })
-  ]
-}
-const isUnallocated = claimWith({ allocation: null })
-
-const arrives = (name: string, steps: Steps, ends: Counts, when: Steps = [pod()]): Situation => ({
-  name,
-  given: [...base, ...steps],
-  when,
-  ends
-})
-const gets = (what: string, steps: Steps, ...indexes: ReadonlyArray<number>): Situation =>
-  arrives(`A pod gets ${what}`, steps, hasDevices(...indexes))
-const waits = (reason: string, steps: Steps): Situation =>
-  arrives(`A pod gets no device ${reason}`, steps, [...isRejected(), ...isUnallocated])
 
 const counts: ReadonlyArray<Situation> = [
   {
@@ -146,6 +114,26 @@ const counts: ReadonlyArray<Situation> = [
     slice([], { name: own("new"), generation: 2 }),
     claim()
   ]),
+  gets(
+    "the device of a pool's new generation, beside old slices and another driver's pool",
+    [
+      slice([small], { generation: 2 }),
+      ...range(3).map((index) => slice([large], { name: own(`old-${index}`), resourceSliceCount: 3 })),
+      create(
+        slices,
+        named(own("nic"), {
+          spec: {
+            driver: "nic.plimsoll.test",
+            nodeName: a,
+            pool: { name: a, resourceSliceCount: 1 },
+            devices: [{ name: "nic" }]
+          }
+        })
+      ),
+      claim()
+    ],
+    0
+  ),
   waits("from a pool that lists a device twice", [
     firstHalf,
     slice([small], { name: own("second"), resourceSliceCount: 2 }),
@@ -355,6 +343,9 @@ const changes: ReadonlyArray<Situation> = [
     isAlone: true,
     ...promptly(hasDevices(0))
   },
+  arrives("A pod is bound if its status says that it needs no claim", withTemplate, isBound(), [
+    patchStatus("pods", "pod", { resourceClaimStatuses: [{ name: "gpu" }] })
+  ]),
   {
     ...arrives(
       "A pod stays unbound if its status names a claim that it does not own",
@@ -384,6 +375,8 @@ export const devices: ReadonlyArray<Situation> = [
   ...counts,
   ...selectors,
   ...sharing,
+  ...requestKinds,
+  ...sharedSlices,
   ...additions,
   ...additions.flatMap((situation) => missedByWatch(schedulerProcess, { ...situation, timeline: [] })),
   ...changes,

@@ -2,20 +2,26 @@
  * The cases in which two nodes fit, and the default plugins prefer the node `a`. The outcome allows both nodes. The
  * choice is judged by the profile "scores".
  */
+import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   container,
   create,
   type Fields,
+  kept,
   labelled,
-  named
+  named,
+  ownerReference,
+  workload
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import { caseId, type Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   a,
   arrival,
   boundPod,
+  closedNode,
   hostname,
   type Layout,
+  newPod,
   openNode,
   podWith,
   preferred,
@@ -49,6 +55,20 @@ const withWeight = (weight: number, node: string): Fields => ({ weight, preferen
 const withImage = (name: string): NodeFields => ({ images: [{ names: [name], sizeBytes: 50_000_000_000 }] })
 /** Without its preference the pod would go to the node `b`, which has a little more room. */
 const ballast = boundPod("ballast", { labels: {}, main: cpu("500m") })
+
+const emptySet = workload("web", { replicas: 0 })
+const owners: Readonly<Record<string, SessionStep>> = {
+  ReplicaSet: create("replicasets", emptySet),
+  StatefulSet: create("statefulsets", emptySet),
+  ReplicationController: create("replicationcontrollers", workload("web", { replicas: 0, selector: labelled("web") }))
+}
+const withoutSelector = create("services", named("external", { spec: { clusterIP: "None" } }))
+
+const ownedBy = ({ request }: SessionStep): SessionStep => {
+  const { metadata, ...rest } = (request as unknown as { readonly object: { readonly metadata: Fields } }).object
+  const ownerReferences = [ownerReference("owner", { controller: true })]
+  return create("pods", { ...rest, metadata: { ...metadata, ownerReferences } })
+}
 
 export const scores: ReadonlyArray<Situation> = [
   preferring("with more room", { others: [boundPod("large", { main: cpu("3") }, b)], main: cpu("500m") }),
@@ -157,5 +177,37 @@ export const scores: ReadonlyArray<Situation> = [
       boundPod("twin", {}, b)
     ]
   }),
-  preferring("with room, although the other one reports no memory", {}, { allocatable: { memory: "0" } })
+  preferring("with room, although the other one reports no memory", {}, { allocatable: { memory: "0" } }),
+  preferring(
+    "with room for its CPU, although the other one reports no memory",
+    { main: cpu("1") },
+    { allocatable: { cpu: "1", memory: "0" } }
+  ),
+  preferring("with room, although the other one reports nothing", {}, { allocatable: { cpu: "0", memory: "0" } }),
+  preferring("with room, although the other one's memory is overcommitted", {
+    others: [boundPod("large", { main: requesting({ cpu: "2", memory: "5Gi" }) }, b)],
+    main: cpu("500m")
+  }),
+  preferring(
+    "whose NoSchedule taint it tolerates, and not to one with a PreferNoSchedule taint",
+    {
+      node: { spec: { taints: [{ key: "team", effect: "NoSchedule" }] } },
+      spec: { tolerations: [{ key: "team", operator: "Exists" }] }
+    },
+    { spec: { taints: [discouraged("other")] } }
+  ),
+  preferring(
+    "whose rack has two nodes with pods that its affinity prefers",
+    {
+      others: [closedNode("c", "r1"), boundPod("db", db), boundPod("replica", db, own("c")), boundPod("third", db, b)],
+      spec: weighted("podAffinity", { podAffinityTerm: podTerm("db") })
+    },
+    inOtherRack
+  ),
+  ...Object.entries(owners).map(([kind, owner]) => ({
+    ...preferring(`without another pod of its ${kind}`, {
+      others: [ballast, withoutSelector, kept("owner", owner), ownedBy(boundPod("twin", {}, b))]
+    }),
+    when: [ownedBy(newPod())]
+  }))
 ]

@@ -99,6 +99,17 @@ const sized = (name: string, storage: string): SessionStep => volume(name, { ...
 const hasVolume = (name: string, volumeName: string): Counts =>
   counted(claims, 1, { metadata: { name }, spec: { volumeName: own(volumeName) } })
 
+const selects = (node: string): SessionStep =>
+  patch(claims, "data", { metadata: { annotations: { [selectedNode]: node } } })
+const withoutProvisioner: Steps = [
+  create("storageclasses", named(local, { provisioner: own("driver"), volumeBindingMode: "WaitForFirstConsumer" }))
+]
+const nfs = { capacity: { storage: "1Gi" }, accessModes: claimSpec.accessModes, nfs: { server: "nfs", path: "/" } }
+const onNfs: Steps = [
+  create("persistentvolumes", named(own("data"), { spec: { ...nfs, storageClassName: local } })),
+  claim("data", { volumeName: own("data") })
+]
+
 /** No controller creates the PVC of this volume, so a case does. */
 export const withEphemeral = { volumes: [{ name: "data", ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }] }
 
@@ -257,6 +268,16 @@ export const volumeFilters: ReadonlyArray<Situation> = [
     others: limited(1),
     spec: { volumes: [{ name: "data", emptyDir: {} }] }
   }),
+  fits("if its PVC is being provisioned for its node", withData(provisioning, claim("data"), selects(a))),
+  waits(
+    "if its PVC is being provisioned for another node",
+    withData(openNode(b, { allocatable: { pods: "0" } }), ...withoutProvisioner, claim("data"), selects(b))
+  ),
+  waits(
+    "if its volume's beta label names another region",
+    withData(...bound("data", {}, { "failure-domain.beta.kubernetes.io/region": "north" }))
+  ),
+  fits("to a node without room for volumes if its volume is not one of CSI", withData(csiNode(0), ...onNfs)),
   competing("the only local volume", [delayed, volume("data", onNode(a)), claim("data"), claim("logs")], "logs"),
   competing("one ReadWriteOncePod volume", bound("data", { accessModes: ["ReadWriteOncePod"] }), "data"),
   competing("the node's last place for a volume", [csiNode(1), ...bound("data"), ...bound("logs")], "logs"),

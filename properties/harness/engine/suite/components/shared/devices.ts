@@ -1,8 +1,10 @@
 /** The ResourceClaims of the cases of the scheduler and of the claim controller. */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import { deleteProtection } from "#model/objects/devices.ts"
+import { adminAccessLabel } from "#model/objects/devices/claims.ts"
 import { createDeviceClaim, gpuDriver } from "#properties/harness/engine/generators/sessions/device-objects.ts"
 import { type Fields, patch, type Steps } from "#properties/harness/engine/generators/sessions/steps.ts"
+import { caseId } from "#properties/harness/engine/suite/case.ts"
 import { counted, own } from "#properties/harness/engine/suite/objects.ts"
 import type { Counts } from "#properties/harness/engine/suite/outcomes.ts"
 
@@ -14,6 +16,10 @@ export const request = (exactly: Fields = {}, name = "gpu"): Fields => ({
   exactly: { deviceClassName: gpuClass, ...exactly }
 })
 export const oneDevice: Fields = { requests: [request()] }
+
+export const allowsAdmins: SessionStep = patch("namespaces", caseId, {
+  metadata: { labels: { [adminAccessLabel]: "true" } }
+})
 
 export const onlyNode = (name: string): Fields => ({
   nodeSelectorTerms: [{ matchFields: [{ key: "metadata.name", operator: "In", values: [name] }] }]

@@ -5,6 +5,7 @@ import {
   create,
   type Fields,
   held,
+  kept,
   named,
   patch,
   remove,
@@ -24,7 +25,7 @@ import {
   volume,
   volumes
 } from "#properties/harness/engine/suite/components/storage/objects.ts"
-import { bindCompleted, driver, provisioner } from "#model/objects/volume-constants.ts"
+import { bindCompleted, boundByController, driver, provisioner } from "#model/objects/volume-constants.ts"
 
 const storageClass = (volumeBindingMode: string): SessionStep =>
   create("storageclasses", named(caseId, { provisioner: driver, volumeBindingMode }))
@@ -146,6 +147,127 @@ const matching: ReadonlyArray<Situation> = [
   })
 ]
 
+const ofClaim = (uid = "{{claim.metadata.uid}}"): Fields => ({ claimRef: { namespace: caseId, name: "data", uid } })
+const annotated = (annotations: Fields, spec: Fields = {}): SessionStep =>
+  create(claims, named("data", { spec: { ...claimSpec, storageClassName: caseId, ...spec } }, { annotations }))
+const naming = { volumeName: own("volume") }
+const isCompleted = { [bindCompleted]: "yes" }
+const takenByOther: Steps = [volume(), claim(caseId, {}, "other")]
+const staysWithOther = (phase: string): Counts => [
+  ...counted(claims, 1, { metadata: { name: "data" }, status: { phase } }),
+  ...counted(volumes, 1, { spec: { claimRef: { name: "other" } }, status: { phase: "Bound" } })
+]
+
+/** The PVC is bound already when a second volume refers to it. */
+const secondVolume = (has: string, spec: Fields, annotations: Fields, outcome: Fields): Situation => ({
+  name: `A second volume refers to a bound PVC, and ${has}`,
+  given: [volume(), kept("claim", claim(caseId))],
+  when: [volume("1Gi", own("second"), { ...ofAbsentDriver, ...ofClaim(), ...spec }, { annotations })],
+  ends: [...boundTo(), ...counted(volumes, 1, { metadata: { name: own("second") }, ...outcome })]
+})
+
+/** A PVC and a volume disagree on their binding, as after a restore. Source: syncBoundClaim and syncVolume, v1.36. */
+const conflicts: ReadonlyArray<Situation> = [
+  unbound("A PVC names a volume that is too small", volume("1023Mi"), claim(caseId, naming)),
+  unbound(
+    "A PVC names a terminating volume",
+    volumeWith({}, held),
+    after(4_000, remove(volumes, own("volume"))),
+    after(4_000, claim(caseId, naming))
+  ),
+  ...Object.entries({ "a user": {}, "the controller": { [boundByController]: "yes" } }).map(([by, annotations]) => ({
+    name: `A PVC names the volume of another PVC, which ${by} has chosen`,
+    given: takenByOther,
+    when: [annotated(annotations, naming)],
+    lasts_ms: 20_000,
+    needsNoWork: true,
+    ends: staysWithOther("Pending")
+  })),
+  {
+    name: "A PVC claims to be bound, but names no volume",
+    given: [annotated(isCompleted)],
+    ends: inPhase(claims, "Lost")
+  },
+  {
+    name: "A PVC claims to be bound to the volume of another PVC",
+    given: takenByOther,
+    when: [annotated(isCompleted, naming)],
+    ends: staysWithOther("Lost")
+  },
+  {
+    name: "A PVC claims to be bound to an available volume",
+    given: [volume()],
+    when: [annotated(isCompleted, naming)],
+    ends: boundTo()
+  },
+  {
+    name: "A volume refers to an earlier PVC of the same name",
+    given: [claim(caseId)],
+    when: [volumeWith(ofClaim("earlier"))],
+    ends: [...inPhase(volumes, "Released"), ...inPhase(claims, "Pending")]
+  },
+  {
+    name: "A block volume refers to a PVC for a file system",
+    given: [kept("claim", claim(caseId))],
+    when: [volumeWith({ ...ofAbsentDriver, ...ofClaim(), volumeMode: "Block" })],
+    lasts_ms: 20_000,
+    needsNoWork: true,
+    ends: [...inPhase(claims, "Pending"), ...counted(volumes, 0, { status: { phase: "Bound" } })]
+  },
+  secondVolume(
+    "a user has chosen it",
+    {},
+    {},
+    {
+      spec: { claimRef: { name: "data", uid: null } },
+      status: { phase: "Available" }
+    }
+  ),
+  secondVolume(
+    "the controller has chosen it",
+    {},
+    { [boundByController]: "yes" },
+    {
+      spec: { claimRef: null },
+      status: { phase: "Available" }
+    }
+  ),
+  secondVolume(
+    "was provisioned with the policy Delete",
+    { persistentVolumeReclaimPolicy: "Delete" },
+    { "pv.kubernetes.io/provisioned-by": ofAbsentDriver.csi.driver },
+    { status: { phase: "Released" } }
+  ),
+  {
+    name: "The PVC of a static CSI volume with the policy Delete is deleted",
+    given: [volumeWith({ ...ofAbsentDriver, persistentVolumeReclaimPolicy: "Delete" }), claim(caseId)],
+    when: [remove(claims, "data")],
+    writes: [{ verb: "update", resource: `${volumes}/status`, name: own("volume"), does: "reports a volume's phase" }],
+    ends: inPhase(volumes, "Released")
+  },
+  {
+    name: "A PVC names an available volume",
+    given: [volume()],
+    when: [claim(caseId, naming)],
+    writes: [{ verb: "update", resource: volumes, name: own("volume"), does: "binds a volume" }],
+    ends: boundTo()
+  },
+  {
+    name: "A volume's capacity before a resize is no quantity",
+    given: [volumeWith({}, { annotations: { "volume.alpha.kubernetes.io/pre-resize-capacity": "large" } })],
+    when: [claim(caseId)],
+    ends: boundTo(own("volume"), { capacity: { storage: "1Gi" } })
+  },
+  {
+    name: "An available volume is deleted before a PVC is added",
+    given: [volume(), claim(own("other"), {}, "other")],
+    when: [remove(volumes, own("volume")), remove(claims, "other"), after(4_000, claim(caseId))],
+    lasts_ms: 20_000,
+    needsNoWork: true,
+    ends: [...counted(claims, 1), ...inPhase(claims, "Pending")]
+  }
+]
+
 export const binderSuite: Suite = {
   ...common,
   component: "persistentvolume-binder-controller",
@@ -154,6 +276,7 @@ export const binderSuite: Suite = {
   retired: { "binder-bf09f0": "binder-f6ac60" },
   groups: {
     matching,
+    conflicts,
     watches: [
       {
         name: "A PVC is added, and the smaller of two volumes fits",
