@@ -88,7 +88,8 @@ export const adapterProgram = (
         const options = {
           beforeLongWork,
           coverChangesSince,
-          coverPackages: isChosen ? coverPackages : adapter.coverPackages
+          coverPackages: isChosen ? coverPackages : adapter.coverPackages,
+          mayLackPackages: !isChosen
         }
         const built = yield* buildAdapter(adapter, version, (done, text) => progress.update(done, text), options)
         return {

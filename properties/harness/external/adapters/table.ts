@@ -35,14 +35,18 @@ export const adapters: Partial<Record<Replaceable, Adapter>> = {
     directory: "scheduler",
     project: kubernetes,
     arguments: asClient,
-    coverPackages: ["k8s.io/kubernetes/pkg/scheduler/..."]
+    coverPackages: ["k8s.io/kubernetes/pkg/scheduler/...", "k8s.io/dynamic-resource-allocation/structured/..."]
   },
   "controller-manager": {
     directory: "controller-manager",
     project: kubernetes,
     // The volume controllers create the directory of FlexVolume plugins, by default under /usr.
     arguments: [...asClient, "--flex-volume-plugin-dir={kubeconfig}.plugins"],
-    coverPackages: ["k8s.io/kubernetes/pkg/controller/..."]
+    coverPackages: [
+      "k8s.io/kubernetes/pkg/controller/...",
+      "k8s.io/component-helpers/storage/volume",
+      "k8s.io/endpointslice/..."
+    ]
   },
   kubelet: {
     directory: "kubelet",

@@ -33,6 +33,8 @@ export interface BuildOptions {
   readonly cover?: boolean
   /** Patterns of packages, as for Go's -coverpkg. */
   readonly coverPackages?: ReadonlyArray<string>
+  /** True if the program may lack some of those packages, as an older release does. */
+  readonly mayLackPackages?: boolean
   /** Counts the statements of the packages that differ from this git revision or older main package. */
   readonly coverChangesSince?: string | undefined
   /** Go's coverage tool ignores these, so such a build has no counters. */
@@ -87,17 +89,19 @@ const patternIn = (directory: string, pattern: string): string => {
 const checkedPatterns = (
   go: Invocation,
   lists: ReadonlyArray<string>,
-  linked: ReadonlySet<string>
+  linked: ReadonlySet<string>,
+  mayLackPackages = false
 ): Effect.Effect<ReadonlyArray<string>, BadInput> =>
   Effect.forEach(
     lists.flatMap((list) => list.split(",")),
     Effect.fnUntraced(function* (given) {
       const pattern = patternIn(go.directory, given)
       const matches = pattern === "" ? [] : yield* runGo(go, ["list", "-e", "-find", "--", pattern])
-      if (matches.some((importPath) => linked.has(importPath))) return pattern
+      if (matches.some((importPath) => linked.has(importPath))) return [pattern]
+      if (mayLackPackages) return []
       return yield* new BadInput({ message: `--cover-packages "${given}" matches no package of the program` })
     })
-  )
+  ).pipe(Effect.map((patterns) => patterns.flat()))
 
 /** A directory or a file is built in its own module, wherever Plimsoll runs. Anything else is an import path. */
 const locate = (target: string): Effect.Effect<{ directory: string; pattern: string }, BadInput> => {
@@ -145,7 +149,7 @@ export const buildGo = (
     }
     const linked = packagesIn(listed)
     const packages = new Set(linked.map(({ importPath }) => importPath))
-    const named = yield* checkedPatterns(installed, coverPackages, packages)
+    const named = yield* checkedPatterns(installed, coverPackages, packages, options.mayLackPackages)
     const changes = coverChangesSince === undefined ? undefined : changesSince(coverChangesSince, linked, repository)
     const patterns = [...named, ...(changes ?? []).map(({ importPath }) => importPath)]
 
