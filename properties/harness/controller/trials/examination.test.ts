@@ -9,6 +9,7 @@ const violationsWith = (names, path) => {
   const tracker = new StateTracker([])
   const stage = {
     observer: { tracker, lastProgress_ms: 0, timedWrites: [] },
+    contacts: { beginStep: () => {} },
     log: { beginStep: () => {}, hasErrorSince: () => false },
     requests: { beginStep: () => {}, isFailingSince: () => false, violations: () => [] },
     workload: { initial: [] },
