@@ -126,8 +126,9 @@ const keepsOthers = (history: History): (line: Line) => MonitorResult => {
     }
     if (event.type !== "request.answered") return undefined
     const request = sent.take(actor, entity)
-    if (request !== undefined && event.revision !== undefined) {
-      writers.note(request, entity, { actor, since_ms: at_ms, revision: event.revision })
+    // After a server's error the write may still commit.
+    if (request !== undefined && (event.revision !== undefined || (event.code >= 400 && event.code < 500))) {
+      writers.answered(request, entity, { actor, since_ms: at_ms }, event.revision)
     }
     const types = request === undefined ? undefined : own[componentOf(actor)]?.[request.resource]
     if (types === undefined || event.uid === undefined) return undefined
