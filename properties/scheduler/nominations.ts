@@ -8,10 +8,32 @@ import { nominationOf } from "#model/scheduler/view.ts"
 import type { History } from "#properties/framework/history.ts"
 import { Constraints, isNominee } from "#properties/framework/obstacles/constraints.ts"
 import {
-  about, always, type EventContext, isViolation, type MonitorResult, satisfied
+  about, always, type EventContext, type Exemption, isViolation, type MonitorResult, satisfied
 } from "#properties/framework/property.ts"
 import { type Attempt, Attempts, cycleOf } from "#properties/scheduler/attempts.ts"
 import { Nominees } from "#properties/scheduler/nominees.ts"
+
+const nominationSuperseded: Exemption = {
+  name: "nomination-superseded",
+  reason: "Right after a cycle, the scheduler may observe a newer version of the pod, which ends the pod's nomination."
+}
+
+/**
+ * True if a version after that revision can end the pod's nomination. An update keeps it if neither of its two versions
+ * has a nominatedNodeName. Source: UpdateNominatedPod in backend/queue/nominator.go, v1.36.
+ */
+const isSuperseded = ({ now }: History, uid: string, observed: number): boolean =>
+  now.pods.versions(uid).some(({ object: pod, revision }, index, versions) => revision > observed
+    && (pod === undefined || isOver(pod) || nodeOf(pod) !== ""
+      || [pod, versions[index - 1]?.object].some((version) => Boolean(version?.status.nominatedNodeName))))
+
+interface Failure {
+  readonly at_ms: number
+  readonly attempt: Attempt
+  /** The node on which it preempts. */
+  preemptsOn?: string
+  isSuperseded?: true
+}
 
 /**
  * An unschedulable pod is nominated to a node exactly while a lower-priority pod is due to leave it. Checked at a later
@@ -21,8 +43,8 @@ export const nominatesWithVictims = (history: History): (line: Line) => MonitorR
   const { now } = history
   const attempts = history.part(Attempts)
   const nominees = history.part(Nominees)
-  /** By scheduler: the attempt that has just failed, and the node on which it preempts. */
-  const failed = new Map<string, { readonly at_ms: number; readonly attempt: Attempt; preemptsOn?: string }>()
+  /** By scheduler: the attempt that has just failed. */
+  const failed = new Map<string, Failure>()
   const check = (actor: string, attempt: Attempt, preemptsOn: string | undefined): MonitorResult => {
     const { pod: key, uid } = attempt.began.event
     const node = history.justBefore(() => nominees.of(actor).get(uid))
@@ -50,7 +72,7 @@ export const nominatesWithVictims = (history: History): (line: Line) => MonitorR
     const attempt = failed.get(actor)?.attempt
     const cycle = cycleOf(attempt)
     if (cycle?.pod.metadata.uid !== entity || cycle.rejected !== undefined || !awaitsVictims(cycle)) return undefined
-    return (now.pods.versions(entity).at(-1)?.revision ?? Infinity) > attempt!.began.event.revision ? undefined
+    return isSuperseded(history, entity, attempt!.began.event.revision) ? nominationSuperseded
       : `${actor} dropped the nomination of pod ${cycle.pod.metadata.name} while its victims were terminating`
   }
   return (line) => {
@@ -59,17 +81,16 @@ export const nominatesWithVictims = (history: History): (line: Line) => MonitorR
     for (const [by, last] of failed) {
       if (last.at_ms >= at_ms) continue
       failed.delete(by)
-      result = check(by, last.attempt, last.preemptsOn) ?? result
+      const checked = check(by, last.attempt, last.preemptsOn)
+      result = last.isSuperseded && isViolation(checked) ? nominationSuperseded : checked ?? result
       if (isViolation(result)) return result
     }
     const attempt = attempts.at(line)
     if (event.type === "scheduling.failed" && attempt !== undefined) failed.set(actor, { at_ms, attempt })
     else if (event.type === "preemption.began" && failed.has(actor)) failed.get(actor)!.preemptsOn = event.node
     else if (event.type === "podNomination.ended") {
-      // At the instant of the nomination, the scheduler may observe a version of the preemptor that its cycle lacked.
       const began = failed.get(actor)?.attempt.began.event
-      const isOutdated = (now.pods.versions(entity).at(-1)?.revision ?? Infinity) > (began?.revision ?? Infinity)
-      if (began?.uid === entity && isOutdated) failed.delete(actor)
+      if (began?.uid === entity && isSuperseded(history, entity, began.revision)) failed.get(actor)!.isSuperseded = true
       return droppedEarly(line) ?? result
     } else if (event.type === "process.crashed" || event.type === "process.stopped") failed.delete(event.process)
     return result
