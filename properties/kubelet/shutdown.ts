@@ -7,10 +7,11 @@ import { shutdownPeriods, shutdownPoll_ms } from "#model/limits/kubelet.ts"
 import type { History } from "#properties/framework/history.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
 import {
-  isRealKubelet, isRunning, machineOf, memoryLost, using, wasPaused, prompt_ms
+  isPlain, isRealKubelet, isRunning, machineOf, memoryLost, using, wasPaused, prompt_ms
 } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets, type Worker } from "#properties/kubelet/kubelets.ts"
 import { Manifests, podOrStatic } from "#properties/kubelet/manifests.ts"
+import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { Runs } from "#properties/kubelet/runs.ts"
 import { waitingStaticPods } from "#properties/kubelet/waiting-static-pods.ts"
 import { always, satisfied, type Property, sometimes } from "#properties/framework/property.ts"
@@ -50,12 +51,25 @@ const wasAdmittingStaticPod = (history: History, kubelet: string): boolean => {
   })
 }
 
-/** True if the pod's worker was busy until a moment ago, with a wait or with the start of a container. */
-const wasJustBusy = (history: History, uid: string): boolean => {
+/** True if the pod's worker was busy until a moment before that time or later, with a wait or a container's start. */
+const wasBusy = (history: History, uid: string, since_ms: number): boolean => {
   const pod = podOrStatic(history, uid)
   const waits = pod === undefined ? [] : history.part(Waits).ofWorker(pod)
   const admitted_ms = history.part(Kubelets).worker(pod?.spec.nodeName ?? "", uid)?.admitted?.at_ms ?? 0
-  return Math.max(endOf_ms(waits), history.part(Runs).changed_ms(uid), admitted_ms) + prompt_ms >= history.at_ms
+  return Math.max(endOf_ms(waits), history.part(Runs).changed_ms(uid), admitted_ms) + prompt_ms >= since_ms
+}
+
+/** True if the pod runs, and nothing has kept its kubelet from stopping it since that time. */
+const wasStoppable = (history: History, kubelet: string, uid: string, since_ms: number): boolean => {
+  const machine = machineOf(kubelet)
+  const runtime = `container-runtime/${machine}`
+  const faults = history.part(NodeFaults)
+  const outages = [...history.processes.periods(runtime, "over"), ...faults.disk(machine)]
+  const wasDisturbed = outages.some(({ to_ms }) => to_ms >= since_ms) || faults.latency_ms(machine, since_ms) > 0
+    || [kubelet, runtime].some((process) => wasPaused(history, process, since_ms))
+  const pod = podOrStatic(history, uid)
+  return pod !== undefined && isPlain(pod) && history.containers.ofUid(uid).length > 0
+    && !wasDisturbed && !wasBusy(history, uid, since_ms)
 }
 
 const lowestPriorityFirst = always({
@@ -102,10 +116,12 @@ const proceedsPromptly = always({
   each: ["shutdown.advanced", "shutdown.allowed"],
   recalls: ["shutdown.began", "shutdown.advanced", "podWorker.started", "podWorker.finished"],
   check: (event, { actor, history, last, line }) => {
-    const [skipped] = event.type === "shutdown.allowed" ? remaining(history, actor) : []
+    const left = event.type === "shutdown.allowed" ? remaining(history, actor) : []
+    const ignored = left.find((uid) => wasStoppable(history, actor, uid, last("shutdown.began")?.at_ms ?? 0))
+    const skipped = ignored ?? left[0]
     const hasUnfinished = history.part(Kubelets).workers(actor).some(isHeld) || wasAdmittingStaticPod(history, actor)
       || waitingStaticPods(history, actor, last("shutdown.began")?.at_ms).length > 0
-    if (hasUnfinished && mayHaveGivenUp(history, line)) return blockedWorker
+    if (ignored === undefined && hasUnfinished && mayHaveGivenUp(history, line)) return blockedWorker
     if (skipped !== undefined) return `allowed the shutdown but never terminated pod ${skipped}`
     const group = last("shutdown.advanced")
     const began = group ?? last("shutdown.began") ?? line
@@ -114,7 +130,7 @@ const proceedsPromptly = always({
     }
     // A real kubelet shows that it has reached a group only when it stops the first of its pods.
     const isDelayed = event.type === "shutdown.advanced" && isRealKubelet(history)
-      && event.pods.every((uid) => wasJustBusy(history, uid))
+      && event.pods.every((uid) => wasBusy(history, uid, history.at_ms))
     if (isDelayed) return blockedWorker
     // It also waits for the pods that were terminating already, which no group lists.
     const ended = isRealKubelet(history) ? history.part(Kubelets).get(actor).ended : undefined
