@@ -12,6 +12,7 @@ import { at } from "#properties/api-server/history.ts"
 import { wasRecently } from "#properties/framework/specification/recent.ts"
 import { mayCollect } from "#properties/controllers/pod-gc/collectable.ts"
 import { committed, type History } from "#properties/framework/history.ts"
+import { keptMirror } from "#properties/kubelet/exemptions.ts"
 import { failedByPodGc } from "#properties/kubelet/facts.ts"
 import { Forced } from "#properties/kubelet/forced.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
@@ -52,11 +53,6 @@ const bindsOnlyLivePods = always({
     (metadata.deletionTimestamp === undefined && schedulingGates.length === 0)
     || `was bound to ${nodeOf(pod)} while it was ${schedulingGates.length > 0 ? "gated" : "terminating"}`
 })
-
-const keptMirror = {
-  name: "kept-mirror",
-  reason: "A kubelet keeps a mirror pod when its static pod starts again, as after a graceful shutdown."
-}
 
 /** The phase of this version, or the last one before it became Unknown. */
 const knownPhase = ({ now }: History, pod: Pod): PodPhase | undefined => {

@@ -23,6 +23,7 @@ import { hashOf } from "#properties/controller/revisions.ts"
 import { isSurplusOfDaemonSet } from "#properties/controllers/daemon-set/outcomes.ts"
 import { mayReachThreshold } from "#properties/controllers/pod-gc/threshold.ts"
 import { isSurplusOfStatefulSet } from "#properties/controllers/stateful-set/outcomes.ts"
+import { clockSkew } from "#properties/framework/exemptions.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { always, needing, type Property, satisfied } from "#properties/framework/property.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
@@ -70,8 +71,8 @@ const reasons: { readonly [R in Resource]?: (past: Past, object: Objects[R]) => 
       exceedsHistory(past.dependents("controllerrevisions", owner).length, owner.spec.revisionHistoryLimit)
       && !past.dependents("pods", owner).some((versions) => isUsedThroughout(past, versions, hashOf(revision), owner))),
   jobs: (past, job) => {
-    const { at_ms, epoch_ms, faultFree } = past.history
-    if ((expiresAt_ms(job) ?? Infinity) - epoch_ms <= (faultFree.doClocksAgree ? at_ms : Number.MAX_VALUE)) return true
+    const { at_ms, epoch_ms } = past.history
+    if ((expiresAt_ms(job) ?? Infinity) - epoch_ms <= at_ms) return true
     const outcome = ["Complete", "Failed"].find((one) => hasCondition(job.status, one))
     return past.owner("cronjobs", job).some((owner) => {
       const { concurrencyPolicy, failedJobsHistoryLimit, successfulJobsHistoryLimit } = owner.spec
@@ -109,9 +110,12 @@ export const deletionJustified: Property = needing(["objects", writersAndFaults]
     if (!isChange(event) || past === undefined) return undefined
     const reason = reasons[event.resource as Resource] as ((past: Past, object: ApiObject) => boolean) | undefined
     // Most deletions name no uid, so they may have been meant for an earlier object of that name.
-    return past.named(event.resource as Resource, keyOf(event.object))
-      .some((one) => one !== undefined
-        && (isGarbage(past, one) || reason?.(past, one) === true || isUnscheduledNamesake(one, event.object)))
-      ? satisfied
+    const meant = past.named(event.resource as Resource, keyOf(event.object)).filter((one) => one !== undefined)
+    const isJustified = meant.some((one) =>
+      isGarbage(past, one) || reason?.(past, one) === true || isUnscheduledNamesake(one, event.object))
+    if (isJustified) return satisfied
+    const mayHaveExpired = event.resource === "jobs" && !history.faultFree.doClocksAgree
+      && meant.some((job) => (expiresAt_ms(job as Objects["jobs"]) ?? Infinity) < Infinity)
+    return mayHaveExpired ? clockSkew
       : `the controller manager deleted ${nameOf(event.object)}, but no recent state of the cluster gives a reason`
   }, changesOfObjects, { alsoAbout: ["garbage-collector-controller"] }))

@@ -4,8 +4,7 @@
  *
  * This needs every component in turn: to detect the lost machine, remove its Node and pods, create replacements, add a
  * machine, and schedule and start the pods. Each has its own properties; this one checks that none waits for another.
- * Exemptions: pods that exit or fail by themselves, may be rejected or lack a ConfigMap or Secret, and machines that
- * exist but are unhealthy, which other properties cover.
+ * Other properties cover pods with claims, and machines that exist but are unhealthy.
  */
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
@@ -16,13 +15,20 @@ import { isActive } from "#model/pod/phase.ts"
 import { hasAnyClaims } from "#model/scheduler/devices/inventory.ts"
 import { CloudMachines } from "#properties/framework/obstacles/cloud-machines.ts"
 import { changesByItself } from "#properties/cluster/quiescence.ts"
-import { mayBeRejected, recovery_ms, Restrictions } from "#properties/controller/rejections.ts"
+import { recovery_ms, Restrictions } from "#properties/controller/rejections.ts"
 import { unsatisfiedExpectations, PendingExpectations } from "#properties/controller/waiting.ts"
 import { Places } from "#properties/controllers/node-group/pending-pods.ts"
 import { workloadStatus } from "#properties/framework/foreign-writes.ts"
 import type { History, Part } from "#properties/framework/history.ts"
+import { obstacleTo } from "#properties/framework/obstacles.ts"
+import {
+  heldUpByContainer, lacksReference, nodeNotReady, nodeStaysFaulty
+} from "#properties/framework/obstacles/pods.ts"
 import { missingReference } from "#properties/framework/obstacles/references.ts"
-import { type Context, leadsTo, type Obligation, type Property } from "#properties/framework/property.ts"
+import {
+  type Context, type Exemption, leadsTo, type Obligation, type Property
+} from "#properties/framework/property.ts"
+import type { CountExemption } from "#properties/framework/property/kinds.ts"
 import { isReady, nodeOf } from "#model/scheduler/fit.ts"
 import { clockSkew } from "#properties/framework/exemptions.ts"
 import { sync_ms } from "#properties/framework/history/bounds.ts"
@@ -30,6 +36,12 @@ import { hasRefusedContainer } from "#properties/framework/obstacles/refusals.ts
 
 /** Allows for detecting the loss, removing the Node and its pods, a group's backoff, and a new machine's boot. */
 const filled_ms = 600_000 // ASSUMED
+
+/** A pod whose program exits or fails by itself need not be running. */
+const changeByThemselves: Exemption = { name: "pods-change-by-themselves" }
+
+/** What some component must provide, or the reason why none must. */
+type Shortfall = string | Exemption | undefined
 
 const ownerOf = ({ metadata: { ownerReferences = [] } }: Pod): string =>
   ownerReferences.find(({ controller }) => controller === true)?.uid ?? ""
@@ -42,8 +54,7 @@ const mayBePlaced = ({ priority = 0, schedulingGates = [] }: PodSpec): boolean =
 const shortfalls = (history: History, places: Places, frozen: () => ReadonlyArray<string>) => {
   const { now } = history
   const machines = history.part(CloudMachines)
-  /** Describes what the pod is waiting for, if some component must provide it. */
-  const describeWait = (pod: Pod): string | undefined => {
+  const describeWait = (pod: Pod): Shortfall => {
     const nodeName = nodeOf(pod)
     const { name } = pod.metadata
     // An adopted pod may differ from the template.
@@ -53,41 +64,52 @@ const shortfalls = (history: History, places: Places, frozen: () => ReadonlyArra
     const node = now.nodes.named(nodeName)
     if (node === undefined
       || machines.goneSince_ms(nodeName) !== undefined) return `${name} is on ${nodeName}, which no longer exists`
-    return pod.status.phase === "Running" || frozen().includes(nodeName) || !isReady(node)
-      || changesByItself(history.programs, pod, pod) || missingReference(now, pod) !== undefined
-      || hasRefusedContainer(pod.spec)
+    if (pod.status.phase === "Running") return undefined
+    if (frozen().includes(nodeName)) return nodeStaysFaulty
+    if (!isReady(node)) return nodeNotReady
+    if (changesByItself(history.programs, pod, pod)) return changeByThemselves
+    if (missingReference(now, pod) !== undefined) return lacksReference
+    const isHeldUp = hasRefusedContainer(pod.spec)
       // The application decides when such an init container ends.
       || pod.spec.initContainers?.some((container) => history.programs.of(pod, container)?.needs !== undefined)
-      ? undefined : `${name} does not run on ${nodeName}`
+    return isHeldUp ? heldUpByContainer : `${name} does not run on ${nodeName}`
   }
-  return (set: ReplicaSet): string | undefined => {
+  return (set: ReplicaSet): Shortfall => {
     const pods = now.pods.by("owner", set.metadata.uid).filter(isActive)
     if (pods.some(hasAnyClaims)) return undefined
     if (pods.length < set.spec.replicas) return `has ${pods.length} of ${set.spec.replicas} pods`
+    let exemption: Exemption | undefined
     for (const pod of pods) {
       const what = describeWait(pod)
-      if (what !== undefined) return what
+      if (typeof what === "string") return what
+      exemption ??= what
     }
-    return undefined
+    return exemption
   }
 }
 
-const replicasRun = (history: History) => {
+const replicasRun = (history: History, _?: unknown, exempted?: CountExemption) => {
   const { now } = history
   const places = new Places(history)
   for (const part of [Restrictions, PendingExpectations]) history.part<Part>(part)
   const expectations = unsatisfiedExpectations("replicaset")
   /** By ReplicaSet uid: the event since which it has lacked a running pod. */
   const since = new Map<string, Line>()
+  /** The uids of the ReplicaSets that have been counted as exempt. */
+  const counted = new Set<string>()
   let frozen: ReadonlyArray<string> = []
   let sampled_ms = -Infinity
   const shortOf = shortfalls(history, places, () => frozen)
 
-  const isChecked = ({ metadata, spec: { replicas, template } }: ReplicaSet): boolean =>
-    metadata.deletionTimestamp === undefined && replicas > 0
-    && !mayBeRejected(history, { metadata, spec: { template } })
-    && !changesByItself(history.programs, template) && mayBePlaced(template.spec)
-  const missingOf = (set: ReplicaSet): string | undefined => isChecked(set) ? shortOf(set) : undefined
+  const missingOf = (set: ReplicaSet): Shortfall => {
+    const { metadata, spec: { replicas, template } } = set
+    if (metadata.deletionTimestamp !== undefined || replicas === 0 || !mayBePlaced(template.spec)) return undefined
+    const shortfall = shortOf(set)
+    if (typeof shortfall !== "string") return shortfall
+    const workload = { metadata, spec: { template } }
+    return obstacleTo("creation", workload, history)
+      ?? (changesByItself(history.programs, template) ? changeByThemselves : shortfall)
+  }
 
   return {
     line: (line: Line): number => {
@@ -105,7 +127,13 @@ const replicasRun = (history: History) => {
       let opened = 0
       for (const set of now.replicasets.all()) {
         const { uid } = set.metadata
-        if (missingOf(set) === undefined) since.delete(uid)
+        const missing = missingOf(set)
+        if (typeof missing === "object" && !counted.has(uid)) {
+          counted.add(uid)
+          exempted?.(missing)
+          opened++
+        }
+        if (typeof missing !== "string") since.delete(uid)
         else if (!since.has(uid)) {
           since.set(uid, line)
           opened++
@@ -119,7 +147,7 @@ const replicasRun = (history: History) => {
       const longest_ms = filled_ms + (places.hasUnregistered() ? provision_ms_max : 0)
       for (const set of now.replicasets.all()) {
         const detail = missingOf(set)
-        if (detail === undefined) continue
+        if (typeof detail !== "string") continue
         const began = since.get(set.metadata.uid)
         const exempt = [
           { exemption: expectations, until_ms: Number(expectations.when(set, { history, at_ms } as Context)) },

@@ -8,6 +8,7 @@ import { slowSync_us_max } from "#model/limits/hardware.ts"
 import type { Program } from "#model/objects/programs.ts"
 import { clockSkew } from "#properties/framework/exemptions.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
+import { recordsLost } from "#properties/kubelet/exemptions.ts"
 import { isRunning, machineOf, memoryLost } from "#properties/kubelet/facts.ts"
 import { type Exited, type Run, Runs, type StartedRun } from "#properties/kubelet/runs.ts"
 import { about, always, type Property, satisfied, type Violation } from "#properties/framework/property.ts"
@@ -160,8 +161,9 @@ const foundDeadOnce = always("container-runtime.reboot-kills-only-running",
         const isFound = event.type === "container.exited" ? event.reason === "unknown" : event.lost
         // A runtime records what it finds at startup without waiting for the disk.
         records.set(entity, { machine, reportedAt_ms: at_ms, isLost: false, isDoubtful: isFound })
-        if (!isFound || failed.has(machine)) return undefined
-        return isLost && (reportedAt_ms === undefined || isDoubtful) ? satisfied
+        if (!isFound) return undefined
+        if (isLost && (reportedAt_ms === undefined || isDoubtful)) return satisfied
+        return failed.has(machine) ? recordsLost
           : `${entity} of pod ${event.pod} was found dead, `
             + (isLost ? `but its end was reported at ${reportedAt_ms} ms` : "but its machine was not reset")
       }

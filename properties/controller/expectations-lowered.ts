@@ -1,11 +1,6 @@
 /**
  * A controller lowers its expectations for each write that fails, and for each other write that its informer observes.
  * Otherwise one failure would block it until the expectations expire five minutes later.
- * Exemptions:
- * - A creation that a terminating namespace rejects stays expected. The owner is deleted with the namespace.
- * - The informer may have observed a deletion by another client before the expectation was set.
- * - If the controller adopts and deletes a pod and observes only the removal, it never sees the pod as its own.
- * - A pod that was released before its deletion has no owner.
  * Source: pkg/controller/replicaset/replica_set.go manageReplicas, addPod, updatePod, deletePod, v1.36; the Job
  * controller has the same.
  */
@@ -19,8 +14,23 @@ import { objectOfInstance } from "#properties/framework/event-objects.ts"
 import type { History } from "#properties/framework/history.ts"
 import type { View } from "#properties/framework/history/versioned.ts"
 import {
-  about, always, type Always, type MonitorResult, satisfied, type Violation
+  about, always, type Always, type Exemption, type MonitorResult, satisfied, type Violation
 } from "#properties/framework/property.ts"
+import type { CountExemption } from "#properties/framework/property/kinds.ts"
+
+const namespaceTerminating: Exemption = {
+  name: "namespace-terminating",
+  reason: "A creation that a terminating namespace rejects stays expected. The owner is deleted with the namespace."
+}
+
+/**
+ * The informer may have observed a deletion by another client before the expectation was set. It may also observe a pod
+ * only when that is terminating, removed or released, and then does not count the pod for its owner.
+ */
+const observationUncertain: Exemption = { name: "observation-uncertain" }
+
+/** A paused process cannot report within the instant. */
+const processPaused: Exemption = { name: "process-paused" }
 
 interface Expected {
   uid: string
@@ -38,11 +48,13 @@ type Expecting = Pick<Controller, "of" | "owns" | "queue">
 class Lowered {
   readonly #controller: Expecting
   readonly #history: History
+  readonly #exempted: CountExemption | undefined
   readonly #open = new ByActor<Expected>()
   readonly #uids = new ByActor<string>()
 
-  constructor(controller: Expecting, history: History) {
+  constructor(controller: Expecting, history: History, exempted: CountExemption | undefined) {
     this.#controller = controller
+    this.#exempted = exempted
     this.#history = history
   }
 
@@ -53,8 +65,10 @@ class Lowered {
       this.#open.forget(event.process)
       this.#uids.forget(event.process)
     } else if (event.type === "process.paused") {
-      // A paused process cannot report within the instant.
-      for (const [, expected] of this.#open.of(event.process)) expected.due_ms = Infinity
+      for (const [, expected] of this.#open.of(event.process)) {
+        if (expected.due_ms < Infinity) this.#exempted?.(processPaused)
+        expected.due_ms = Infinity
+      }
     } else if (event.type === "reflector.listed" || event.type === "reflector.reported") {
       if (entity === this.#controller.owns) this.#observed(line, event.resourceVersion)
     } else if (keyIn(this.#controller.queue, entity) !== undefined) this.#onSync(line)
@@ -80,7 +94,7 @@ class Lowered {
     const expected = this.#open.get(actor, entity)
     if (expected === undefined) return
     if (event.type === "sync.failed") {
-      if (event.reason === "NamespaceTerminating") this.#open.take(actor, entity)
+      if (event.reason === "NamespaceTerminating") this.#exempt(actor, entity, namespaceTerminating)
     } else if (event.type === "sync.ended") {
       expected.isSyncing = false
       if (expected.created.size + expected.deleted.size === 0) expected.due_ms = at_ms
@@ -119,9 +133,14 @@ class Lowered {
           .every((one) => one !== undefined && controllerOf(one)?.uid === expected.uid)
         if (!wasItsOwn || this.#wasDeletedBy(uid, expected.since_ms)) isPredictable = false
       }
-      if (!isPredictable) this.#open.take(actor, entity)
+      if (!isPredictable) this.#exempt(actor, entity, observationUncertain)
       else if (expected.created.size + expected.deleted.size === 0) expected.due_ms = Math.min(expected.due_ms, at_ms)
     }
+  }
+
+  #exempt(actor: string, entity: string, exemption: Exemption): void {
+    this.#open.take(actor, entity)
+    this.#exempted?.(exemption)
   }
 
   #wasDeletedBy(uid: string, at_ms: number): boolean {
@@ -145,8 +164,8 @@ export const expectationsLowered = (
 ): Always =>
   always(`${component}.expectations-lowered-correctly`,
     `the expectations of ${name} are lowered by failed writes and by changes that its informer observes`, [80],
-    (history) => {
-      const lowered = new Lowered(controller, history)
+    (history, _, exempted) => {
+      const lowered = new Lowered(controller, history, exempted)
       return (line) => lowered.line(line)
     }, ["sync.began", "sync.wrote", "sync.failed", "sync.ended", "expectations.", "reflector.listed",
       "reflector.reported", "process.crashed", "process.stopped", "process.paused"], {

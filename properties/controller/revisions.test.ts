@@ -23,8 +23,8 @@ it("a DaemonSet may lack a revision only if one that it cannot adopt has the nam
       .check("daemon-set.newest-revision-matches-template")
   const [own, foreign] = [ownedBy("DaemonSet", "web"), ownedBy("StatefulSet", "other")]
   const earlier = { ...template, spec: { containers: [{ name: "main", image: "web:0" }] } }
-  expect(beside(revision("web-a", foreign))).toBe("held")
-  expect(beside(revision("web-a", foreign), revision("web-b", own, earlier, 2))).toBe("held")
+  expect(beside(revision("web-a", foreign))).toBe("name-taken")
+  expect(beside(revision("web-a", foreign), revision("web-b", own, earlier, 2))).toBe("name-taken")
   expect(beside(revision("web-a", own), revision("web-b", own, earlier, 2))).toContain("another template")
   expect(beside(revision("web-a", foreign, earlier))).toContain("has no ControllerRevision")
   expect(beside(revision("web-2-a", foreign))).toContain("has no ControllerRevision")

@@ -8,6 +8,7 @@ import type { PodTemplate } from "#model/objects/pod.ts"
 import type { ObservedObjects } from "#model/observed.ts"
 import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { namespaceTerminating } from "#properties/controller/dependents.ts"
+import { nameTaken } from "#properties/framework/exemptions.ts"
 import type { History } from "#properties/framework/history.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
 import { eventually, type Property } from "#properties/framework/property.ts"
@@ -84,7 +85,7 @@ export const revisionMatchesTemplate = (component: string, of: "statefulsets" | 
     const { metadata: { namespace, uid }, status: { updateRevision } } = set
     const current = of === "daemonsets" ? currentRevisionOf(now, now.daemonsets.get(uid)!) : undefined
     // The controller does not renumber a revision that it does not own.
-    if (current !== undefined && controllerOf(current)?.uid !== uid) return true
+    if (current !== undefined && controllerOf(current)?.uid !== uid) return nameTaken
     const newest = updateRevision !== undefined ? now.controllerrevisions.named(`${namespace}/${updateRevision}`)
       : now.controllerrevisions.by("owner", uid).toSorted((a, b) => b.revision - a.revision)[0]
     if (newest !== undefined) {

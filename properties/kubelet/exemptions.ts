@@ -26,6 +26,11 @@ export const recordsLost: Exemption = {
   reason: "A kubelet counts restarts from the records on its disk, which a replaced or failing disk loses."
 }
 
+export const keptMirror: Exemption = {
+  name: "kept-mirror",
+  reason: "A kubelet keeps a mirror pod when its static pod starts again, as after a graceful shutdown."
+}
+
 export const rejectedOrPreempted: Exemption = {
   name: "rejected-or-preempted",
   reason: "A kubelet may reject a static pod at admission, or preempt it for a critical pod of a higher priority."

@@ -10,14 +10,16 @@ import { isMirror, mirrorKey, staticNamespace } from "#model/objects/pod/static.
 import { ByActor } from "#properties/framework/by-actor.ts"
 import type { History } from "#properties/framework/history.ts"
 import { sync_ms } from "#properties/framework/history/bounds.ts"
+import { awaitsResync } from "#properties/framework/specification/waits.ts"
+import { syncInProgress } from "#properties/kubelet/exemptions.ts"
 import { nextSync_ms, podKey, using, wasInformed } from "#properties/kubelet/facts.ts"
 import { Kubelets } from "#properties/kubelet/kubelets.ts"
 import { Manifests } from "#properties/kubelet/manifests.ts"
 import {
-  about, always, type MonitorResult, type Property, satisfied, sometimes
+  about, always, type Exemption, type MonitorResult, type Property, satisfied, sometimes
 } from "#properties/framework/property.ts"
 import { Waits } from "#properties/kubelet/waits.ts"
-import { isMirrorRefused } from "#properties/kubelet/refused-mirrors.ts"
+import { isMirrorRefused, mirrorRefused } from "#properties/kubelet/refused-mirrors.ts"
 
 /** The API server stores no empty list (omitempty). */
 const withoutEmptyLists = (fields: object): object =>
@@ -49,16 +51,22 @@ const matchesManifest = always({
 
 /**
  * Builds a property: while no fault is active, no static pod stays in a state that `wrong` describes for longer than
- * `within_ms`. It is checked for the admitted static pods, each with the mirror pod of its name, if any.
+ * `within_ms`. It is checked for the admitted static pods, each with the mirror pod of its name, if any. An exemption
+ * from `wrong` starts the deadline again.
  */
 const mirroredWithin = (
   id: string, says: string, within_ms: number,
-  wrong: (history: History, pod: Pod, mirror: Pod | undefined) => string | undefined
-): Property => always(id, says, [], (history) => {
+  wrong: (history: History, pod: Pod, mirror: Pod | undefined) => string | Exemption | undefined
+): Property => always(id, says, [], (history, _, exempted) => {
   const [kubelets, manifests] = [history.part(Kubelets), history.part(Manifests)]
   const waits = history.part(Waits)
   /** By uid: the last time at which the kubelet had nothing to do, or could not do it. */
   const idle_ms = new Map<string, number>()
+  const counted = new Set<string>()
+  const countOnce = (uid: string, exemption: Exemption): void => {
+    if (!counted.has(`${uid} ${exemption.name}`)) exempted?.(exemption)
+    counted.add(`${uid} ${exemption.name}`)
+  }
   const firstOverdue = (): MonitorResult => {
     const { at_ms } = history
     for (const [uid, since_ms] of idle_ms) {
@@ -69,9 +77,11 @@ const mirroredWithin = (
         const found = wrong(history, pod, mirror?.metadata.annotations?.[mirrorKey] === uid ? mirror : undefined)
         // The mirror pod follows the manifest, even while the worker of a replaced pod is still in its sync.
         const isOwed = found !== undefined && manifests.unchanged(uid) !== undefined && wasInformed(history, since_ms)
-        if (!isOwed) idle_ms.set(uid, at_ms)
+        if (isOwed && typeof found === "object") countOnce(uid, found)
+        if (!isOwed || typeof found === "object") idle_ms.set(uid, at_ms)
         else if (at_ms - Math.max(since_ms, waits.unblocked_ms(pod)) > within_ms) return about([mirror ?? pod],
           `static pod ${pod.metadata.name} ${found} since ${since_ms} ms`)
+        else if (at_ms - since_ms > within_ms) countOnce(uid, syncInProgress)
       }
     }
     return undefined
@@ -108,7 +118,8 @@ const isCreatedPromptly = mirroredWithin("kubelet.mirror-pod-created-promptly",
     const { nodeName = "" } = pod.spec
     const node = history.now.nodes.named(nodeName)
     if (mirror !== undefined || node === undefined || node.metadata.deletionTimestamp !== undefined) return undefined
-    if (awaitsNextSync(history, node) || isMirrorRefused(history, pod)) return undefined
+    if (awaitsNextSync(history, node)) return awaitsResync
+    if (isMirrorRefused(history, pod)) return mirrorRefused
     return `has run on ${nodeName} without a mirror pod`
   })
 
@@ -119,6 +130,11 @@ const isRunningPromptly = mirroredWithin("kubelet.mirror-pod-running-promptly",
     const doesRun = spec.containers.every(({ name }) => containers.ofUid(uid).some((one) => one.name === name))
     return doesRun ? `runs, but its mirror pod has been ${mirror.status.phase} instead of Running` : undefined
   })
+
+const nameTaken: Exemption = {
+  name: "name-taken",
+  reason: "A terminating mirror pod may be blocked from removal, and its successor has the same name."
+}
 
 /** The kubelet knows the existing mirror pods, and creates one at a time. */
 const isCreatedOnce = always("kubelet.no-duplicate-mirror-pod",
@@ -132,9 +148,9 @@ const isCreatedOnce = always("kubelet.no-duplicate-mirror-pod",
       }
       const key = event.type === "request.answered" ? creations.take(actor, entity) : undefined
       if (event.type !== "request.answered" || key === undefined) return undefined
-      // A terminating mirror pod may be blocked from removal.
-      return event.reason === "AlreadyExists" && now.pods.named(key)?.metadata.deletionTimestamp === undefined
-        ? `${actor} tried to create mirror pod ${key}, which already exists` : satisfied
+      if (event.reason !== "AlreadyExists") return satisfied
+      return now.pods.named(key)?.metadata.deletionTimestamp !== undefined ? nameTaken
+        : `${actor} tried to create mirror pod ${key}, which already exists`
     }
   }, ["request.sent", "request.answered"])
 

@@ -51,11 +51,11 @@ const onlyUnderPressure = always({
     const [machine, resource] = [machineOf(actor), resourceOf(entity)]
     // A container may exit during the call of the runtime that follows the measurement.
     const exits_ms = history.part(Runs).memoryUsers(machine).flatMap(({ exits }) => exits[0]?.event.finished_ms ?? [])
-    const measured_ms = [line.clock_ms, ...exits_ms.filter((exit_ms) => exit_ms >= line.clock_ms - request_ms)]
-    const wasLow = (clock_ms: number): boolean => levelOf(history, machine, resource, clock_ms) !== "none"
-    return history.part(NodeFaults).pressure(machine, resource) !== undefined
-      || (resource === "memory" && measured_ms.some(wasLow))
-      || `emitted ${type} for ${entity} although that resource is not low`
+    const wasLow = (clock_ms: number): boolean =>
+      resource === "memory" && levelOf(history, machine, resource, clock_ms) !== "none"
+    if (history.part(NodeFaults).pressure(machine, resource) !== undefined || wasLow(line.clock_ms)) return true
+    return exits_ms.some((exit_ms) => exit_ms >= line.clock_ms - request_ms && wasLow(exit_ms)) ? staleUsage
+      : `emitted ${type} for ${entity} although that resource is not low`
   }
 })
 

@@ -7,6 +7,7 @@
 import type { Pod } from "#model/objects/pod.ts"
 import { isTerminal } from "#model/objects/pod/phase.ts"
 import { requestsOf } from "#model/objects/requests.ts"
+import { keptMirror } from "#properties/kubelet/exemptions.ts"
 import { ofPostedPods } from "#properties/kubelet/facts.ts"
 import { type Property, withTraits } from "#properties/framework/property.ts"
 import { isMirror } from "#model/objects/pod/static.ts"
@@ -76,10 +77,10 @@ const explains = withTraits(ofPostedPods({
     const found = conditions.find((one) => one.type === "DisruptionTarget" && one.reason === "TerminationByKubelet")
     // A pod that is being evicted when its deadline passes has the eviction's condition.
     if (reason === "DeadlineExceeded" && found !== undefined) return true
-    if (found !== undefined && isInherited(history, pod, found.message)) return true
     const expected = disruptionOf(reason, message)
-    return (found?.message === expected && (found === undefined) === (expected === undefined))
-      || `with reason ${reason} and the DisruptionTarget message ${found?.message}; expected ${expected ?? "none"}`
+    if (found?.message === expected && (found === undefined) === (expected === undefined)) return true
+    return found !== undefined && isInherited(history, pod, found.message) ? keptMirror
+      : `with reason ${reason} and the DisruptionTarget message ${found?.message}; expected ${expected ?? "none"}`
   }
 }), {
   trust: { taken: "that it posted a status: it must report every successful write; that the phase was terminal "

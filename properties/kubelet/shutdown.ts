@@ -147,10 +147,12 @@ const proceedsPromptly = always({
   }
 })
 
-/**
- * Exemptions: a kubelet inhibits the shutdown only once it has synced, and a kubelet that is paused or terminated
- * separately may emit nothing.
- */
+const otherFault = {
+  name: "other-fault",
+  reason: "Another fault hit the kubelet while its machine was shutting down, so it may not have noticed that."
+}
+
+/** A kubelet inhibits the shutdown only once it has synced, and not after it has got SIGTERM. */
 const withItsMachine = always("kubelet.shutdown-follows-machine",
   "a kubelet performs a graceful node shutdown exactly when its machine shuts down", [], (history) => {
     const kubelets = history.part(Kubelets)
@@ -176,8 +178,9 @@ const withItsMachine = always("kubelet.shutdown-follows-machine",
           terminating.delete(event.process)
           return void notified.delete(event.process)
         case "process.terminating": return void terminating.add(event.process)
-        case "fault.injected": return "process" in event.fault ? void notified.delete(event.fault.process) : undefined
-        case "process.paused": return void notified.delete(event.process)
+        case "fault.injected":
+          return "process" in event.fault && notified.delete(event.fault.process) ? otherFault : undefined
+        case "process.paused": return notified.delete(event.process) ? otherFault : undefined
         case "process.stopped":
           return notified.has(event.process) ? `${event.process} stopped without a graceful shutdown` : undefined
         default: return void shuttingDown.delete(entity)

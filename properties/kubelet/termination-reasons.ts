@@ -11,6 +11,7 @@
 import type { Container, Pod } from "#model/objects/pod.ts"
 import { initsOf, isSidecar } from "#model/objects/pod/roles.ts"
 import { isOver } from "#model/pod/phase.ts"
+import { clockSkew } from "#properties/framework/exemptions.ts"
 import type { History } from "#properties/framework/history.ts"
 import { machineOf, using } from "#properties/kubelet/facts.ts"
 import { Kubelets, type Termination } from "#properties/kubelet/kubelets.ts"
@@ -32,9 +33,9 @@ const isDone = (runs: Runs, { metadata: { uid }, spec }: Pod): boolean => {
 }
 
 /** startTime comes after the pod's creation, but is truncated to seconds and read from the node's wall clock. */
-const mayBePastDeadline = ({ at_ms, faultFree, now }: History, { metadata: { uid }, spec }: Pod): boolean =>
-  spec.activeDeadlineSeconds !== undefined && (!faultFree.doClocksAgree
-    || at_ms - (now.pods.first(uid)?.at_ms ?? 0) >= (spec.activeDeadlineSeconds - 1) * 1000)
+const mayBePastDeadline = ({ at_ms, now }: History, { metadata: { uid }, spec }: Pod): boolean =>
+  spec.activeDeadlineSeconds !== undefined
+  && at_ms - (now.pods.first(uid)?.at_ms ?? 0) >= (spec.activeDeadlineSeconds - 1) * 1000
 
 const applies = (reason: Termination["event"]["reason"], uid: string, kubelet: string, history: History): boolean => {
   const { informers, now, processes } = history
@@ -64,8 +65,12 @@ const terminatesWithReason = always({
     + "that it had not admitted a pod that it stops as finished: that is a rejection, which needs a true reason; "
     + "its informer's revision: the cache must match the committed state at that revision, and must catch up" },
   each: "podWorker.terminating",
-  check: ({ reason }, { actor, entity, history }) => applies(reason, entity, actor, history)
-    || `terminated pod ${entity} with reason "${reason}", which does not apply`
+  check: ({ reason }, { actor, entity, history }) => {
+    if (applies(reason, entity, actor, history)) return true
+    const hasDeadline = podOrStatic(history, entity)?.spec.activeDeadlineSeconds !== undefined
+    return reason === "finished" && hasDeadline && !history.faultFree.doClocksAgree ? clockSkew
+      : `terminated pod ${entity} with reason "${reason}", which does not apply`
+  }
 })
 
 export const terminationReasons: ReadonlyArray<Property> = [terminatesWithReason]

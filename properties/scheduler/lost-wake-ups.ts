@@ -10,7 +10,8 @@ import type { NamespaceTest } from "#model/scheduler/namespaces.ts"
 import { ByActor } from "#properties/framework/by-actor.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
-import { about, isViolation, type MonitorResult } from "#properties/framework/property.ts"
+import { about, type Exemption, isViolation, type MonitorResult } from "#properties/framework/property.ts"
+import type { Always, CountExemption } from "#properties/framework/property/kinds.ts"
 import { podsSince, sameRecord, Snapshots } from "#properties/scheduler/snapshot.ts"
 
 /** Omits the node's topology labels, which a pod gets when it is bound (PodTopologyLabels). */
@@ -22,6 +23,13 @@ const byNeighbours = ["InterPodAffinity", "PodTopologySpread"] as const
 /** Time for informers to observe a change while no fault is active. */
 const observed_ms = request_ms
 
+/** If the last pod that matches a pod's own affinity is removed, only the flush requeues that pod. */
+const awaitsFlush: Exemption = { name: "awaits-resync" }
+/** A node that begins or ceases to match a pod's node affinity changes its topology spread, but requeues nothing. */
+const selectionUnnoticed: Exemption = { name: "no-wake-up-for-node-selection" }
+/** The scheduler may not have observed the pod's new labels yet. */
+const labelsUnobserved: Exemption = { name: "stale-cache" }
+
 /**
  * Invariant 70. An unschedulable pod has lost a wake-up if a node has since changed and now fits it. Checked at the
  * scheduler's next later instant, since the queue is updated after the cache.
@@ -31,6 +39,7 @@ class WakeUps {
   readonly #faultFree: History["faultFree"]
   readonly #now: History["now"]
   readonly #snapshots: Snapshots
+  readonly #exempted: CountExemption | undefined
   /** The revision that each pod's last cycle saw. */
   readonly #cycleRevisions = new ByActor<number>()
   /** The namespaces that it saw. A later change of their labels requeues nothing. */
@@ -55,7 +64,8 @@ class WakeUps {
   /** By actor: pods that should be requeued at this instant, with the nodes that may fit them. */
   readonly #suspects = new Map<string, { readonly at_ms: number; readonly pods: Map<string, Nodes> }>()
 
-  constructor(history: History) {
+  constructor(history: History, exempted: CountExemption | undefined) {
+    this.#exempted = exempted
     this.#history = history
     this.#faultFree = history.faultFree
     this.#now = history.now
@@ -166,26 +176,35 @@ class WakeUps {
     const suspect = this.#suspects.get(actor)
     if (suspect === undefined || suspect.at_ms >= at_ms) return undefined
     this.#suspects.delete(actor)
+    let exempt = 0
     for (const [uid, nodes] of suspect.pods) {
       const isUnschedulable = this.#unschedulable.get(actor)?.has(uid) === true && !this.#preempting.get(actor, uid)
       const pod = isUnschedulable ? this.#now.pods.get(uid) : undefined
       // A pod that has changed since is evaluated again.
       if (pod === undefined || this.#now.pods.versions(uid).at(-1)!.at_ms > suspect.at_ms) continue
-      // If the last pod matching its own affinity is removed, only the flush requeues it (isSchedulableAfterPodChange,
-      // v1.36).
-      if (isFirstOfKind(pod, this.#snapshots.around(actor, pod, Infinity))) continue
-      const unnoticed = [...this.#unnoticed.get(actor, uid) ?? []]
+      let exemption: Exemption | undefined
       for (const node of nodes) {
-        if (unnoticed.some((other) => other !== node)) continue
         const reason = this.#snapshots.rejection(this.#snapshots.of(actor), uid, requestsOf(pod.spec), node)
-        if (reason !== undefined || this.#mayBeBlocked(actor, pod, node)
-          || this.#hasNewLabels(actor, pod, at_ms)) continue
+        if (reason !== undefined || this.#mayBeBlocked(actor, pod, node)) continue
+        exemption = this.#exemptionOf(actor, pod, node, at_ms)
+        if (exemption !== undefined) continue
         return about([pod],
           `${actor} left pod ${pod.metadata.name} unschedulable although ${node} has been feasible since ` +
           `${suspect.at_ms} ms`)
       }
+      if (exemption === undefined) continue
+      this.#exempted?.(exemption)
+      exempt++
     }
-    return suspect.pods.size
+    return suspect.pods.size - exempt
+  }
+
+  /** Source: isSchedulableAfterPodChange and isSchedulableAfterNodeChange, v1.36. */
+  #exemptionOf(actor: string, pod: Pod, node: string, at_ms: number): Exemption | undefined {
+    if (isFirstOfKind(pod, this.#snapshots.around(actor, pod, Infinity))) return awaitsFlush
+    const unnoticed = [...this.#unnoticed.get(actor, pod.metadata.uid) ?? []]
+    if (unnoticed.some((other) => other !== node)) return selectionUnnoticed
+    return this.#hasNewLabels(actor, pod, at_ms) ? labelsUnobserved : undefined
   }
 
   #relabelledNode(actor: string, before: Node, after: Node): void {
@@ -269,7 +288,7 @@ class WakeUps {
   }
 }
 
-export const noLostWakeUp = (history: History): (line: Line) => MonitorResult => {
-  const wakeUps = new WakeUps(history)
+export const noLostWakeUp: Always["make"] = (history, _, exempted) => {
+  const wakeUps = new WakeUps(history, exempted)
   return (line) => wakeUps.line(line)
 }

@@ -8,9 +8,12 @@ import { keyOf } from "#model/kinds.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { nodeOf } from "#model/scheduler/fit.ts"
+import { clockSkew } from "#properties/framework/exemptions.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { retried_ms, slow } from "#properties/framework/history/bounds.ts"
-import { type LeadsTo, type MonitorResult, type Obligation, satisfied } from "#properties/framework/property.ts"
+import {
+  type Exemption, type LeadsTo, type MonitorResult, type Obligation, satisfied
+} from "#properties/framework/property.ts"
 import { Attempts } from "#properties/scheduler/attempts.ts"
 import { flush_ms } from "#properties/scheduler/queue.ts"
 
@@ -50,7 +53,7 @@ const timestampTolerance_ms = 2 * 1_000
  */
 const checkConditionList = (
   pod: Pod, previous: Pod, findings: ReadonlyArray<Finding>, { epoch_ms, faultFree }: History
-): string | undefined => {
+): string | Exemption | undefined => {
   const before = previous.status.conditions ?? []
   const after = pod.status.conditions ?? []
   if (after.filter(({ type }) => type === "PodScheduled").length > 1) return "in two PodScheduled conditions"
@@ -62,9 +65,11 @@ const checkConditionList = (
   if (was?.status === "False") {
     return since === was.lastTransitionTime ? undefined : "with a new lastTransitionTime but the same status"
   }
-  const isTime = since !== undefined && (!faultFree.doClocksAgree
-    || findings.some(({ at_ms }) => Math.abs(epoch_ms + at_ms - millisOf(since)) <= timestampTolerance_ms))
-  return isTime ? undefined : `since ${since}, but no cycle failed at that time`
+  const isTime = since !== undefined
+    && findings.some(({ at_ms }) => Math.abs(epoch_ms + at_ms - millisOf(since)) <= timestampTolerance_ms)
+  if (isTime) return undefined
+  return since !== undefined && !faultFree.doClocksAgree ? clockSkew
+    : `since ${since}, but no cycle failed at that time`
 }
 
 /** The condition's content is the result of some cycle. */
@@ -89,7 +94,7 @@ export const conditionIsTrue = (history: History): (line: Line) => MonitorResult
         ?? []
       const wrong = findings.length > 0 ? checkConditionList(pod, previous, findings, history)
         : `with reason ${current.reason} and a message that no cycle produced: ${current.message}`
-      return wrong === undefined ? satisfied : `pod ${key} is reported as unschedulable ${wrong}`
+      return typeof wrong === "string" ? `pod ${key} is reported as unschedulable ${wrong}` : wrong ?? satisfied
     }
     return undefined
   }

@@ -73,6 +73,21 @@ export const lacksReference = {
   reason: "A kubelet starts no container while a ConfigMap, a Secret or a key that it requires is missing."
 }
 
+export const nodeNotReady = {
+  name: "node-not-ready",
+  reason: "The kubelet of a node that is not Ready may be down or cut off."
+}
+
+export const heldUpByContainer = {
+  name: "held-up-by-container",
+  reason: "An init container, a hook or an image can keep the containers after it from starting for any time."
+}
+
+export const nodeStaysFaulty = {
+  name: "node-stays-faulty",
+  reason: "Kubernetes does not move a pod away from a faulty machine whose Node stays Ready."
+}
+
 export const claimUnusable = {
   name: "claim-unusable",
   reason: "No node can run a pod whose claim is missing, terminating, another pod's or waiting to be bound."
@@ -83,18 +98,13 @@ export const toStart: ReadonlyArray<Obstacle<Pod>> = [
   { name: "waits-for-storage", applies: hasClaims },
   ...toPreparation,
   {
-    name: "node-not-ready",
-    reason: "The kubelet of a node that is not Ready may be down or cut off.",
+    ...nodeNotReady,
     reads: { nodes: "node" },
     undecidedBy: (pod, state) =>
       isNodeReady(pod, state.now) === undefined ? firstUncovered(state, ["nodes"]) : undefined,
     applies: (pod, { now }) => isNodeReady(pod, now) !== true
   },
-  {
-    name: "held-up-by-container",
-    reason: "An init container, a hook or an image can keep the containers after it from starting for any time.",
-    applies: isHeldUpByContainer
-  },
+  { ...heldUpByContainer, applies: isHeldUpByContainer },
   {
     ...lacksReference,
     reads: { configmaps: "namespace", secrets: "namespace" },
@@ -105,8 +115,7 @@ export const toStart: ReadonlyArray<Obstacle<Pod>> = [
     applies: (pod, { now }) => missingReference(now, pod) !== undefined
   },
   {
-    name: "node-stays-faulty",
-    reason: "Kubernetes does not move a pod away from a faulty machine whose Node stays Ready.",
+    ...nodeStaysFaulty,
     uses: [FaultyMachines],
     applies: ({ spec }, { history }) => history.part(FaultyMachines).has(spec.nodeName)
   }
