@@ -145,7 +145,7 @@ const deviations = () => sourcesIn("{impl,model,properties,traces}/**/*.ts")
   .flatMap((file) => notesIn(read(file)).map((text) => ({ text, file })))
 
 const exemptionKeys = new Set([
-  "name", "reason", "when", "atMost_ms", "applies", "reads", "uses", "undecidedBy", "mayInvalidate"
+  "name", "aliasOf", "reason", "when", "atMost_ms", "applies", "reads", "uses", "undecidedBy", "mayInvalidate"
 ])
 const isExemption = (node) => node.type === "ObjectExpression"
   && /^[a-z]+(-[a-z0-9]+)*$/.test(valueOf(node, "name")?.value ?? "")
@@ -165,7 +165,8 @@ const exemptions = () => {
       const reason = given ? textOf(given).replace(/\s+/g, " ") : docOf(constant?.statement ?? node)
       const imported = constant && new RegExp(`\\b${constant.name}\\b[^}]*\\} from "#${file}"`)
       const users = imported ? files.filter((user) => imported.test(read(user))) : []
-      return { name: valueOf(node, "name").value, reason, files: [file, ...users] }
+      const aliasOf = valueOf(node, "aliasOf")?.value
+      return { name: valueOf(node, "name").value, aliasOf, reason, files: [file, ...users] }
     })
   })
 }

@@ -13,7 +13,7 @@ import {
 } from "#properties/framework/property.ts"
 
 /** Expectations are kept by name, and the handler of a deletion may run after the first sync of a namesake. */
-const reusedName = { name: "reused-name" }
+const reusedName = { name: "reused-name", aliasOf: "name-reused" }
 
 const processEnds = ["process.crashed", "process.stopped"]
 

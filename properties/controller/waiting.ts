@@ -111,6 +111,7 @@ const end = (key: ValueHistory<Key>, process: string, { at_ms, seq }: Line): voi
  */
 export const unsatisfiedExpectations = (queue: string): Unless<ApiObject> => ({
   name: "unsatisfied-expectations",
+  aliasOf: "unobserved-write",
   reason: `A controller waits until it has observed its own creations and deletions, or its expectations have
     expired.`,
   atMost_ms: slow(expectationsTimeout_ms),

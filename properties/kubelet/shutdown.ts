@@ -25,6 +25,9 @@ const remaining = (history: History, kubelet: string): ReadonlyArray<string> => 
 /** The kubelet waits for a pod until it has terminated. A pod that it no longer knew is in the state "none". */
 const isAwaited = ({ state }: Worker): boolean => state === "syncing" || state === "terminating"
 
+/** A paused process runs no timer, so every step of it is late. */
+const paused = { name: "kubelet-paused", aliasOf: "process-paused" }
+
 const blockedWorker = {
   name: "blocked-worker",
   reason: "Kubernetes' kubelet stops a pod only after its sync, such as a pull, and gives it up after the period."
@@ -125,9 +128,7 @@ const proceedsPromptly = always({
     if (skipped !== undefined) return `allowed the shutdown but never terminated pod ${skipped}`
     const group = last("shutdown.advanced")
     const began = group ?? last("shutdown.began") ?? line
-    if (wasPaused(history, actor, began.at_ms)) {
-      return { name: "kubelet-paused", reason: "A paused process runs no timer, so every step of it is late." }
-    }
+    if (wasPaused(history, actor, began.at_ms)) return paused
     // A real kubelet shows that it has reached a group only when it stops the first of its pods.
     const isDelayed = event.type === "shutdown.advanced" && isRealKubelet(history)
       && event.pods.every((uid) => wasBusy(history, uid, history.at_ms))

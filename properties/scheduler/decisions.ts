@@ -70,7 +70,7 @@ export const attemptedVersions = (views: PossibleViews, pod: Pod): ReadonlyArray
 }
 
 /** kube-scheduler patches and deletes pods by name (PatchPodStatus and DeletePod in util/utils.go, v1.36). */
-export const recreatedPod: Exemption = { name: "recreated-pod" }
+export const recreatedPod: Exemption = { name: "recreated-pod", aliasOf: "name-reused" }
 export const hadNamesake = ({ pod, views }: Decision): boolean =>
   views.versions("pods", keyOf(pod)).some((other) => other !== undefined && other.metadata.uid !== pod.metadata.uid)
 

@@ -10,7 +10,7 @@ import { processEnds } from "#properties/framework/property/declaration.ts"
 import * as limits from "#model/limits/scheduler.ts"
 
 /** The scheduler was paused, and its timers have not had the time to move the pod. */
-const recentPause = { name: "recent-pause" }
+const recentPause = { name: "recent-pause", aliasOf: "process-paused" }
 
 /** A pod that no event requeues is retried after this long. */
 export const flush_ms = limits.unschedulableStay_ms_max + limits.unschedulableFlushPeriod_ms

@@ -15,7 +15,7 @@ import { Attachments, isForOneNode, type Mount, unfencedAttachment, volumeAt } f
 import { attachmentOf } from "#properties/storage/attachment-of.ts"
 
 /** The Node was replaced by a namesake, which does not report the volume as in use. */
-const recreatedObject = { name: "recreated-object" }
+const recreatedObject = { name: "recreated-object", aliasOf: "name-reused" }
 
 /** A request to attach that was sent earlier may take effect after a later detach. */
 const lateRequest = { name: "late-request" }

@@ -15,7 +15,7 @@ import type { Line } from "#model/events.ts"
 const zoneOnlyInLabel = { name: "zone-only-in-label" }
 
 /** A claim or a volume was replaced by a namesake, and the scheduler may have read either. */
-const recreatedObject = { name: "recreated-object" }
+const recreatedObject = { name: "recreated-object", aliasOf: "name-reused" }
 
 /**
  * True if the name has had one uid since that revision. Until it observes a recreation, the scheduler uses the old

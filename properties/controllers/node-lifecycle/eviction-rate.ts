@@ -67,7 +67,7 @@ const isRateLimited = (history: History) => {
       : `Node ${node.metadata.name} was tainted at ${at_ms} ms, when zone ${zone} was ${-tokens} tokens short`
   }
 }
-const writeInFlight = { name: "write-in-flight", atMost_ms: inFlight_ms,
+const writeInFlight = { name: "write-in-flight", aliasOf: "late-request", atMost_ms: inFlight_ms,
   reason: "A request that the controller sent with an earlier token can commit late, together with a later one." }
 
 /** True once the leader has known of a full disruption for so long that no earlier write is in flight. */

@@ -55,6 +55,8 @@ export interface Named extends Traits {
 export interface Exemption {
   /** In kebab-case: "clock-skew". */
   readonly name: string
+  /** The exemption that states the same fact. Reports keep `name`, because a release has published it. */
+  readonly aliasOf?: string
   /** Why Kubernetes allows the case, as one sentence. The exported specification gives it. */
   readonly reason?: string
   /** The most by which it postpones a deadline. If absent, the exemption lasts as long as its condition. */

@@ -9,7 +9,7 @@ import type { Exemption } from "#properties/framework/property.ts"
 /** The recording does not show the object's recent past. */
 const recordingBegan: Exemption = { name: "recording-began" }
 /** A paused former leader may keep writing before it notices that it lost the Lease. */
-export const leaderChange: Exemption = { name: "leader-change" }
+export const leaderChange: Exemption = { name: "leader-change", aliasOf: "deposed-leader" }
 /** etcd took longer than the allowed lag to commit the write. */
 const slowCommit: Exemption = { name: "slow-commit" }
 /** A controller manager was paused, or its informers had no watch or a stale cache. */

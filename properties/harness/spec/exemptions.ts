@@ -27,7 +27,9 @@ export const exemptionSpecs = (
   return [...byReason.keys()].toSorted().map((key) => {
     const own = byReason.get(key)!
     const users = new Set(own.map(({ component }) => component))
-    return { name: own[0]!.name, reason: reasonOf(own[0]!), components: [...users] }
+    const { name } = own[0]!
+    const aliasOf = defined.find((one) => one.name === name)?.aliasOf
+    return { name, ...(aliasOf !== undefined && { aliasOf }), reason: reasonOf(own[0]!), components: [...users] }
   })
 }
 

@@ -152,6 +152,8 @@ export interface DecisionSpec {
 /** A name occurs once for each of its reasons. */
 export interface ExemptionSpec {
   readonly name: string
+  /** The exemption that states the same fact. Reports still count these cases under `name`. */
+  readonly aliasOf?: string
   readonly reason: string
   /** The components whose properties use it. Those of "cluster" also apply to every deadline. */
   readonly components: ReadonlyArray<string>

@@ -24,7 +24,7 @@ export interface SourceNotes {
   readonly deviations: ReadonlyArray<DeviationSpec>
   /** One for each place that defines an exemption. `files` has that file and those that import it. */
   readonly exemptions: ReadonlyArray<{
-    readonly name: string; readonly reason: string; readonly files: ReadonlyArray<string>
+    readonly name: string; readonly aliasOf?: string; readonly reason: string; readonly files: ReadonlyArray<string>
   }>
 }
 

@@ -6,11 +6,17 @@ import { html, type Markup, prose, related, sentence, table } from "#properties/
 
 export const exemptionTable = (links: Links, component: ComponentSpec): Markup => {
   const own = links.catalogue.specification.exemptions.filter(({ components }) => components.includes(component.name))
+  const aliasNote = (name: string): Markup | false => {
+    const aliasOf = own.find((one) => one.name === name)?.aliasOf
+    return aliasOf !== undefined && html`<p>An alias of <code>${aliasOf}</code>.</p>`
+  }
   const rows = component.exemptions.map(
     (name) =>
       html`<tr id="${anchors.exemption(name)}">
         <th scope="row">${permalink(anchors.exemption(name), html`<code>${name}</code>`)}</th>
-        <td>${own.filter((one) => one.name === name).map(({ reason }) => html`<p>${prose(reason)}</p>`)}</td>
+        <td>
+          ${own.filter((one) => one.name === name).map(({ reason }) => html`<p>${prose(reason)}</p>`)}${aliasNote(name)}
+        </td>
       </tr> `
   )
   return html`<p>In these cases a property is not checked, or its deadline is postponed. Reports count them by name.</p>
