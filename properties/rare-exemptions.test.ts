@@ -326,3 +326,61 @@ it("two Services may have one address only if it was freed before the first was 
   expect(shared(taken().drop(600_000, "ipaddresses", address))).toBe("late-commit")
   expect(shared(taken())).toContain("both have")
 })
+
+it("a wrong list goes unchecked only if it has a selector, and follows more than 5,000 changes", () => {
+  const listedAfter = (changes, scope) => {
+    const outcomes = new Outcomes()
+    for (let index = 0; index < changes; index++) outcomes.put(0, "configmaps", objectOf("ConfigMap", "one"))
+    return outcomes
+      .event(1, "api-server/0", { type: "read.requested", agent: "kubectl", resource: "configmaps", ...scope })
+      .event(1, "api-server/0", { type: "read.served", revision: changes + 2, count: 0, versions: 0 })
+      .check("api-server.list-is-snapshot")
+  }
+  const byName = { fieldSelector: "metadata.name=one" }
+  expect(listedAfter(5_001, byName)).toBe("long-history")
+  expect(listedAfter(5_000, byName)).toContain("with 0 objects")
+  expect(listedAfter(5_001, {})).toContain("with 0 objects")
+})
+
+it("a response may show a change of another's condition only if that client's write can have made it", () => {
+  const pod = (status) =>
+    objectOf("Pod", "web", { spec: { containers }, status: { conditions: [{ type: "Initialized", status }] } })
+  const patch = { type: "request.sent", verb: "patch", resource: "pods", subresource: "status", key: "default/web" }
+  const afterKubelet = (response) => {
+    const outcomes = new Outcomes().put(0, "pods", pod("False")).event(1, "kubelet/one", patch, "1.1")
+    if (response !== undefined) outcomes.event(2, "kubelet/one", { type: "request.answered", ...response }, "1.1")
+    return outcomes
+      .event(3, "controller-manager/0", patch, "1.1")
+      .put(4, "pods", pod("True"))
+      .event(5, "controller-manager/0", { type: "request.answered", code: 200, uid: "web", revision: 4 }, "1.1")
+      .check("cluster.condition-ownership-respected")
+  }
+  expect(afterKubelet(undefined)).toBe("other-writer")
+  expect(afterKubelet({ code: 504 })).toBe("other-writer")
+  expect(afterKubelet({ code: 409 })).toContain("changes the condition Initialized")
+  expect(afterKubelet({ code: 200, uid: "web", revision: 3 })).toContain("changes the condition Initialized")
+})
+
+it("a request may reach a former endpoint only until its own node has written the rules again", () => {
+  const slice = (...endpoints) =>
+    objectOf(
+      "EndpointSlice",
+      "web-1",
+      { endpoints, ports: [{ port: 80 }] },
+      { labels: { "kubernetes.io/service-name": "web" } }
+    )
+  const reachedAfter = (...syncs) => {
+    const outcomes = new Outcomes()
+      .put(0, "endpointslices", slice({ addresses: ["10.224.0.2"] }))
+      .put(20_000, "endpointslices", slice())
+    for (const [node, type] of syncs) outcomes.event(21_000, `kube-proxy/${node}`, { type }, node)
+    return outcomes
+      .event(25_000, "network/one", { type: "connection.routed", node: "one", rule: "default/web:" }, "1.0")
+      .event(25_001, "network/one", { type: "connection.arrived", podUid: "web", ip: "10.224.0.2" }, "1.0")
+      .check("node-network.request-reaches-recent-endpoint")
+  }
+  const failed = ["one", "proxier.syncFailed"]
+  expect(reachedAfter(failed)).toBe("stale-rules")
+  expect(reachedAfter(failed, ["one", "proxier.synced"])).toContain("not an endpoint")
+  expect(reachedAfter(["other", "proxier.syncFailed"])).toContain("not an endpoint")
+})

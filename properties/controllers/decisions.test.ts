@@ -270,3 +270,21 @@ it("a deletion out of order is the change of 1.37 only for an unavailable pod of
   expect(outcome(unready, { podManagementPolicy: "OrderedReady" })).toContain("No view")
   expect(outcome(unready, { updateStrategy: { type: "OnDelete" } })).toContain("No view")
 })
+
+it("a Ready pod is deleted out of order by the change of 1.37 only within minReadySeconds", () => {
+  const outcome = (minReadySeconds: number) => {
+    const set = statefulSet(2)
+    const rolling = { podManagementPolicy: "Parallel", updateStrategy: { type: "RollingUpdate" }, minReadySeconds }
+    const status = { observedGeneration: 1, updateRevision: "web-new" }
+    const { metadata, ...pod } = terminating(member(0))
+    const deleted = { ...pod, metadata: { ...metadata, deletionTimestamp: timeOf(epoch_ms + late_ms + 30_000) } }
+    return new Outcomes({ isExternal: true })
+      .led()
+      .put(0, "statefulsets", { ...set, spec: { ...set.spec, ...rolling }, status })
+      .put(0, "pods", member(0), member(1, unready))
+      .write(late_ms, "delete", "pods", deleted, externalActor)
+      .check("stateful-set.ordered-deletion")
+  }
+  expect(outcome(70)).toBe("unavailable-pods-updated-first")
+  expect(outcome(50)).toContain("No view")
+})

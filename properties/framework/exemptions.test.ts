@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { epoch_ms } from "#model/limits.ts"
 import { timeOf } from "#model/objects/time.ts"
 import { Coverage } from "#properties/framework/history/coverage.ts"
-import { manager, objectOf, Outcomes } from "#properties/testing/outcomes.ts"
+import { manager, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const recording = () => new Outcomes({ isRecording: true })
 const lease = (holderIdentity) =>
@@ -74,6 +74,19 @@ it("a terminating pod may stay at the end of a recording only if its node is not
   expect(onNode("True")).toContain("expected it to be removed")
 })
 
+it("a kubelet owes no removal of a pod without a Node only if it has never existed", () => {
+  const terminating = { deletionTimestamp: timeOf(epoch_ms), deletionGracePeriodSeconds: 30 }
+  const afterStartOf = (process) =>
+    new Outcomes()
+      .event(0, "machine/one", { type: "process.started", process })
+      .put(0, "nodes", objectOf("Node", "one"))
+      .put(0, "pods", objectOf("Pod", "web", { spec: { nodeName: "one", containers: [] } }, terminating))
+      .drop(1_000, "nodes", objectOf("Node", "one"))
+      .check("kubelet.terminating-pod-removed", 3_600_000)
+  expect(afterStartOf("kubelet/other")).toBe("machine-gone")
+  expect(afterStartOf("kubelet/one")).toContain("expected it to be removed")
+})
+
 describe("a ReplicaSet without its pod", () => {
   const labels = { app: "web" }
   const template = { metadata: { labels }, spec: { containers: [{ name: "main", image: "web:1" }] } }
@@ -97,6 +110,36 @@ it("a pod may stay Pending on an unknown Node only if the input does not cover t
     outcomes.put(0, "pods", pod).checkUntilEnd("scheduler.scheduled-pod-runs", 3_600_000, new Coverage({ resources }))
   expect(check(recording(), ["pods"])).toBe("obstacle-unknown")
   expect(check(recording().put(0, "nodes", ready), ["pods", "nodes"])).toContain("Pod default/web")
+})
+
+it("a budget's status may stay unwritten only if the input does not cover the owners of its pods", () => {
+  const budget = objectOf("PodDisruptionBudget", "all", { spec: { selector: {}, maxUnavailable: 1 } })
+  const covering = (...owners) => {
+    const resources = ["pods", "poddisruptionbudgets", ...owners]
+    return recording()
+      .put(0, "replicasets", objectOf("ReplicaSet", "web", { spec: { replicas: 1 } }))
+      .put(0, "pods", objectOf("Pod", "web-1", { spec: { containers: [] } }, ownedBy("ReplicaSet", "web")))
+      .put(0, "poddisruptionbudgets", budget)
+      .checkUntilEnd("disruption.status-converges", 3_600_000, new Coverage({ resources }))
+  }
+  expect(covering("replicasets")).toBe("scale-unknown")
+  expect(covering("replicasets", "deployments")).toContain("PodDisruptionBudget default/all")
+})
+
+it("a quota may count objects that the input lacks only if the input does not cover their resource", () => {
+  const hard = { services: "5" }
+  const quota = objectOf("ResourceQuota", "all", { spec: { hard }, status: { hard, used: { services: "1" } } })
+  const covering = (...others) =>
+    recording()
+      .put(0, "resourcequotas", quota)
+      .put(900_000, "leases", objectOf("Lease", "tick"))
+      .checkUntilEnd(
+        "resource-quota.hard-limits-published",
+        3_600_000,
+        new Coverage({ resources: ["resourcequotas", "pods", ...others] })
+      )
+  expect(covering()).toBe("untested")
+  expect(covering("services")).toContain("ResourceQuota default/all")
 })
 
 it("a failed sync without a failed write is exempt only if its plan has other actions", () => {

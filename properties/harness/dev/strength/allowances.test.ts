@@ -1,6 +1,11 @@
 import { existsSync, readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { allEvidence, allowanceNames } from "#properties/harness/dev/strength/allowances/evidence.ts"
+import {
+  allEvidence,
+  allowanceNames,
+  exemptionAliases,
+  isPlayed
+} from "#properties/harness/dev/strength/allowances/evidence.ts"
 import { writtenInputs } from "#properties/harness/dev/strength/allowances/play.ts"
 import { nearMisses } from "#properties/harness/dev/strength/near-misses.ts"
 
@@ -15,9 +20,8 @@ it("each exemption and known defect has one row of evidence", () => {
   ).toEqual(allowanceNames())
 })
 
-it("a new allowance has evidence", () => {
-  // This number may only fall.
-  expect(ofKind("none")).toHaveLength(8)
+it("each row is of a kind that a test checks", () => {
+  expect(all.filter((evidence) => !isPlayed(evidence) && !["test", "real"].includes(evidence.kind))).toEqual([])
 })
 
 it("each test that is evidence expects its allowance", () => {
@@ -33,6 +37,13 @@ it("each input for a real component exists, and each written input is used", () 
       .map(({ name }) => name)
       .filter((name) => !used.has(name))
   ).toEqual([])
+})
+
+it("an alias names an exemption that is no alias", () => {
+  const aliases = exemptionAliases()
+  const others = allowanceNames().filter((name) => !aliases.has(name))
+  expect(aliases.get("kubelet-paused")).toBe("process-paused")
+  expect(others).toEqual(expect.arrayContaining([...aliases.values()]))
 })
 
 it("each near miss names an allowance", () => {

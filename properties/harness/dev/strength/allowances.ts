@@ -7,6 +7,7 @@ import { existsSync, globSync } from "node:fs"
 import {
   allEvidence,
   allowanceNames,
+  exemptionAliases,
   exemptionNames,
   isPlayed,
   storeEvidence
@@ -17,17 +18,20 @@ import { nearMisses } from "#properties/harness/dev/strength/near-misses.ts"
 const list = (): void => {
   const all = allEvidence()
   const names = allowanceNames()
+  const aliases = exemptionAliases()
   let lacking = 0
   for (const name of names) {
     const { kind = "none", property = "", source = "" } = all.find(({ allowance }) => allowance === name) ?? {}
     if (kind === "none") lacking++
     console.log(`${name.padEnd(38)}${kind.padEnd(6)}${source}${property && `, in ${property}`}`)
+    if (aliases.has(name)) console.log(`${"".padEnd(38)}alias of ${aliases.get(name)}`)
     for (const { behaviour } of nearMisses.filter(({ allowance }) => allowance === name)) {
       console.log(`${"".padEnd(38)}near miss: ${behaviour}`)
     }
   }
   const exemptions = exemptionNames().length
-  console.log(`\n${exemptions} exemptions and ${names.length - exemptions} known defects; ${lacking} have no evidence`)
+  const counts = `${exemptions - aliases.size} exemptions, ${aliases.size} aliases`
+  console.log(`\n${counts} and ${names.length - exemptions} known defects; ${lacking} have no evidence`)
 }
 
 const sourceOf = (source: string): Source => {
@@ -36,7 +40,7 @@ const sourceOf = (source: string): Source => {
 }
 
 const find = (given: ReadonlyArray<string>): void => {
-  const valid = allEvidence().filter((evidence) => (isPlayed(evidence) ? isShown(evidence) : evidence.kind !== "none"))
+  const valid = allEvidence().filter((evidence) => !isPlayed(evidence) || isShown(evidence))
   const wanted = new Set(allowanceNames().filter((name) => !valid.some(({ allowance }) => allowance === name)))
   const stored = [...writtenInputs().map(({ name }) => name), ...globSync("traces/{regressions,bugs}/*.json")]
   for (const source of given.length > 0 ? given : stored) {

@@ -13,10 +13,10 @@ export interface Evidence {
   /**
    * file: a saved input or a scenario. case: a case of a suite. input: an entry of inputs.ndjson. The simulator plays
    * these three. test: a test with a written history, for what no simulated run shows. real: a known defect's input,
-   * which needs Kubernetes' own component. none: no evidence is stored.
+   * which needs Kubernetes' own component.
    */
-  readonly kind: "file" | "case" | "input" | "test" | "real" | "none"
-  /** The path, the id or the name; for "none", what an input would need. */
+  readonly kind: "file" | "case" | "input" | "test" | "real"
+  /** The path, the id or the name. */
   readonly source: string
   /** The id of the property that counts the allowance when the simulator plays the source; otherwise empty. */
   readonly property: string
@@ -35,6 +35,10 @@ export const exemptionNames = (): ReadonlyArray<string> => {
   )
   return [...new Set(all)].filter((name) => !isDefect(name)).toSorted()
 }
+
+/** By alias: the exemption that states the same fact. */
+export const exemptionAliases = (): ReadonlyMap<string, string> =>
+  new Map(sourceNotes().exemptions.flatMap(({ aliasOf, name }) => (aliasOf === undefined ? [] : [[name, aliasOf]])))
 
 export const allowanceNames = (): ReadonlyArray<string> =>
   [...exemptionNames(), ...knownDefects.map(({ name }) => name)].toSorted()

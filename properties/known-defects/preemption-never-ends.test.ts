@@ -1,0 +1,26 @@
+import { expect, it } from "vitest"
+import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
+
+const zone = "topology.kubernetes.io/zone"
+
+const nominatedTo = (nodes, topologyKey, last = {}) => {
+  const terms = [{ topologyKey, labelSelector: { matchLabels: { app: "web" } } }]
+  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } }
+  const pod = (nominatedNodeName, fields) =>
+    objectOf("Pod", "urgent", {
+      spec: { containers: [], schedulerName: "default-scheduler", affinity, ...fields },
+      status: { phase: "Pending", nominatedNodeName }
+    })
+  const outcomes = new Outcomes()
+  for (const [index, node] of nodes.entries()) outcomes.put(20_000 * index, "pods", pod(node))
+  return outcomes.put(20_000 * nodes.length, "pods", pod(nodes.at(-1), last)).check("cluster.quiesces", 1_000)
+}
+
+it("endless writes are known only while a pending pod that avoids a zone keeps changing its nomination", () => {
+  const moving = ["a", "b", "a", "b"]
+  const violation = "pod default/urgent was updated"
+  expect(nominatedTo(moving, zone)).toBe("preemption-never-ends")
+  expect(nominatedTo(["a", "b", "a", "a"], zone)).toContain(violation)
+  expect(nominatedTo(moving, "kubernetes.io/hostname")).toContain(violation)
+  expect(nominatedTo(moving, zone, { nodeName: "b" })).toContain(violation)
+})

@@ -1,0 +1,98 @@
+/** The kubelet's exemptions that runs rarely reach, each beside the nearest history that it does not cover. */
+import { expect, it } from "vitest"
+import { kubeletStarts, manifestOf, ofKubelet, ofMachine, ofRuntime } from "#properties/testing/kubelet-history.ts"
+import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
+
+const after = (outcomes, ...events) => events.reduce((trace, given) => trace.event(...given), outcomes)
+const identity = { podUid: "web", namespace: "default", pod: "web", name: "main", attempt: 0 }
+const podWith = (spec = {}, meta = {}) =>
+  objectOf("Pod", "web", { spec: { nodeName: "n", containers: [{ name: "main", image: "web:1" }], ...spec } }, meta)
+const created = ofRuntime("container.created", "c", { ...identity, image: "web:1", program: { kind: "server" } })
+const running = [created, ofRuntime("container.started", "c", identity)]
+
+it("a real kubelet's shutdown may give a pod up only after the period, and only if it could not stop it", () => {
+  const allowedAfter = (wait_ms, events, isExternal = true) =>
+    after(
+      new Outcomes({ isExternal, replaced: "kubelet" }).put(0, "pods", podWith()),
+      kubeletStarts(),
+      ofKubelet("podWorker.started", "web", identity),
+      ...events,
+      ofKubelet("shutdown.began", "n", {}, 60_000),
+      ofKubelet("shutdown.allowed", "n", {}, 60_000 + wait_ms)
+    ).check("kubelet.shutdown-prompt-and-complete")
+  const pulling = [ofRuntime("image.pullBegan", "web:1")]
+  const paused = ["process.started", "process.paused"].map((type) =>
+    ofMachine(type, { process: "container-runtime/n" })
+  )
+  const violation = "never terminated pod web"
+
+  expect(allowedAfter(20_000, pulling)).toBe("blocked-worker")
+  expect(allowedAfter(20_000, [...running, ...paused])).toBe("blocked-worker")
+  expect(allowedAfter(20_000, running)).toContain(violation)
+  expect(allowedAfter(5_000, pulling)).toContain(violation)
+  expect(allowedAfter(20_000, pulling, false)).toContain(violation)
+})
+
+it("a kubelet may miss its machine's shutdown only if it was paused itself", () => {
+  const stoppedAfterPause = (process) =>
+    after(
+      new Outcomes(),
+      kubeletStarts(),
+      ofKubelet("kubelet.synced", "n"),
+      ofMachine("machine.shutdownBegan"),
+      ofMachine("process.paused", { process }),
+      ofMachine("process.stopped", { process: "kubelet/n" })
+    ).check("kubelet.shutdown-follows-machine")
+  expect(stoppedAfterPause("kubelet/n")).toBe("other-fault")
+  expect(stoppedAfterPause("kube-proxy/n")).toContain("without a graceful shutdown")
+})
+
+it("a mirror pod may wait for the next sync only if its Node was created again", () => {
+  const { started, written } = manifestOf()
+  const node = (uid) => objectOf("Node", "n", {}, { uid })
+  const start = () => after(new Outcomes(), ...written, started)
+  const lacking = (outcomes) =>
+    outcomes
+      .put(100_000, "nodes", node("new"))
+      .put(170_000, "nodes", node("new"))
+      .check("kubelet.mirror-pod-created-promptly")
+  expect(lacking(start().put(0, "nodes", node("old")).drop(0, "nodes", node("old")))).toBe("awaits-resync")
+  expect(lacking(start())).toContain("without a mirror pod")
+})
+
+it("a kubelet may try to create a mirror pod that exists only if that is terminating", () => {
+  const refused = (meta) =>
+    after(
+      new Outcomes().put(0, "pods", podWith({}, meta)),
+      ofKubelet("request.sent", "1.1", { verb: "create", resource: "pods", key: "default/web" }),
+      ofKubelet("request.answered", "1.1", { code: 409, reason: "AlreadyExists" })
+    ).check("kubelet.no-duplicate-mirror-pod")
+  expect(refused({ deletionTimestamp: "2026-01-01T00:00:00Z" })).toBe("name-taken")
+  expect(refused({})).toContain("already exists")
+})
+
+it("a pod may end before its deadline only if it has one, and the clocks have disagreed", () => {
+  const endedAfter = (type, spec) =>
+    after(
+      new Outcomes().put(0, "pods", podWith(spec)),
+      ofKubelet("podWorker.started", "web", identity),
+      ofMachine(type, {}, 1_000),
+      ofKubelet("podWorker.terminating", "web", { reason: "finished" }, 2_000)
+    ).check("kubelet.termination-reason-correct")
+  const withDeadline = { activeDeadlineSeconds: 600 }
+  expect(endedAfter("machine.clockJumped", withDeadline)).toBe("clock-skew")
+  expect(endedAfter("machine.clockJumped", {})).toContain("does not apply")
+  expect(endedAfter("machine.unitsStarted", withDeadline)).toContain("does not apply")
+})
+
+it("a container may be found dead without a reset only on a machine whose disk has failed", () => {
+  const foundWith = (disk) =>
+    after(
+      new Outcomes(),
+      created,
+      ofMachine("machine.diskChanged", { disk }),
+      ofRuntime("container.exited", "c", { ...identity, reason: "unknown" })
+    ).check("container-runtime.reboot-kills-only-running")
+  expect(foundWith("io")).toBe("records-lost")
+  expect(foundWith("slow")).toContain("its machine was not reset")
+})

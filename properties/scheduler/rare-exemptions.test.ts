@@ -1,0 +1,60 @@
+/** The exemptions of a simulated scheduler that runs rarely reach, each beside the nearest history that it rejects. */
+import { expect, it } from "vitest"
+import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
+
+const scheduler = "scheduler/0"
+const pod = ({ spec = {}, status = {}, meta = {} } = {}) =>
+  objectOf("Pod", "web", { spec: { containers: [], ...spec }, status: { phase: "Pending", ...status } }, meta)
+/** The revision of the first pod. */
+const revision = 3
+const began = { type: "scheduling.began", pod: "default/web", uid: "web", revision }
+
+it("a cycle's result goes unchecked only if the trace lacks its pod", () => {
+  const placed = (outcomes) =>
+    outcomes
+      .event(1, scheduler, began)
+      .event(1, scheduler, { type: "scheduling.placed", uid: "web", node: "absent", evaluated: 1, feasible: 1 })
+      .check("scheduler.filter-results-correct")
+  expect(placed(new Outcomes())).toBe("pod-unknown")
+  expect(placed(new Outcomes().put(0, "pods", pod()))).toContain("expected a filter to reject")
+  expect(placed(new Outcomes().put(0, "pods", pod()).drop(0, "pods", pod()))).toContain("expected a filter to reject")
+})
+
+it("a preemptor may lose its nomination at once only to a newer version that ends a nomination", () => {
+  const endedAfter = (change) => {
+    const outcomes = new Outcomes()
+      .put(0, "pods", pod())
+      .event(1, scheduler, began)
+      .event(1, scheduler, { type: "scheduling.failed", uid: "web" })
+      .event(1, scheduler, { type: "preemption.began", node: "one" }, "web")
+      .event(1, scheduler, { type: "podNomination.began", node: "one" }, "web")
+    return change(outcomes)
+      .event(1, scheduler, { type: "podNomination.ended" }, "web")
+      .event(2, "harness", { type: "phase.began", phase: "core" })
+      .check("scheduler.nomination-needs-victims")
+  }
+  const updated = (fields) => endedAfter((outcomes) => outcomes.put(1, "pods", pod(fields)))
+  expect(updated({ status: { nominatedNodeName: "two" } })).toBe("nomination-superseded")
+  expect(updated({ spec: { nodeName: "two" } })).toBe("nomination-superseded")
+  expect(updated({ meta: { labels: { app: "web" } } })).toContain("nominated no node")
+  expect(updated({ meta: { name: "other", uid: "other" }, spec: { nodeName: "two" } })).toContain("nominated no node")
+})
+
+it("a pod may sleep beside a feasible node only if it would be the first to match its own affinity", () => {
+  const labels = { app: "web" }
+  const terms = [{ topologyKey: "zone", labelSelector: { matchLabels: labels } }]
+  const allocatable = { pods: 1, cpu: 0, memory: 0 }
+  const status = { allocatable: { pods: "1", cpu: "0", memory: "0" } }
+  const cached = { revision: revision + 1, allocatable, unschedulable: false, taints: [], labels: { zone: "a" } }
+  const sleeping = (affinity) =>
+    new Outcomes()
+      .put(0, "pods", pod({ spec: { affinity }, meta: { labels } }))
+      .event(2, scheduler, { type: "schedulingQueue.returned", plugins: [] }, "web", "unschedulable")
+      .put(3, "nodes", objectOf("Node", "one", { status }, { labels: cached.labels }))
+      .event(3, scheduler, { type: "schedulerNode.changed", ...cached }, "one")
+      .event(4, scheduler, { type: "schedulingQueue.popped" }, "other")
+      .check("scheduler.no-lost-wake-up")
+  const required = { requiredDuringSchedulingIgnoredDuringExecution: terms }
+  expect(sleeping({ podAffinity: required })).toBe("awaits-resync")
+  expect(sleeping({ podAntiAffinity: required })).toContain("has been feasible")
+})
