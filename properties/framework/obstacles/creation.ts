@@ -88,10 +88,14 @@ const admission: Obstacle<Workload> = {
   }
 }
 
+/** The controllers of these kinds create no object, and neither a quota nor a LimitRange refuses their updates. */
+const createNothing: ReadonlySet<string> = new Set(["HorizontalPodAutoscaler", "PodDisruptionBudget", "ResourceQuota"])
+
 const anyOf = (name: string, resource: "limitranges" | "resourcequotas"): Obstacle<Workload> => ({
   name,
   reads: { [resource]: "namespace" },
-  applies: ({ metadata }, { now }) => now[resource].by("namespace", metadata.namespace ?? "").length > 0
+  applies: ({ kind = "", metadata }, { now }) =>
+    !createNothing.has(kind) && now[resource].by("namespace", metadata.namespace ?? "").length > 0
 })
 
 /** What may explain a refusal of any other object in the subject's namespace. */
