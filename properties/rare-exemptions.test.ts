@@ -384,3 +384,49 @@ it("a request may reach a former endpoint only until its own node has written th
   expect(reachedAfter(failed, ["one", "proxier.synced"])).toContain("not an endpoint")
   expect(reachedAfter(["other", "proxier.syncFailed"])).toContain("not an endpoint")
 })
+
+it("a quiescent cluster may still taint a dead node, but not cordon it", () => {
+  const after = (spec) =>
+    new Outcomes()
+      .put(0, "nodes", objectOf("Node", "one"))
+      .put(100_000, "nodes", objectOf("Node", "one", { spec }))
+      .check("cluster.quiesces", 1_000)
+  expect(after({ taints: [{ key: "node.kubernetes.io/unreachable", effect: "NoExecute" }] })).toBe("rate-limited")
+  expect(after({ unschedulable: true })).toContain("node one was updated")
+})
+
+it("a quiescent cluster may write a pod only if that pod changes by itself", () => {
+  const after = (image) =>
+    new Outcomes()
+      .put(100_000, "pods", objectOf("Pod", "web", { spec: { containers: [{ name: "main", image }] } }))
+      .check("cluster.quiesces", 1_000)
+  expect(after("crasher:1")).toBe("pods-change-by-themselves")
+  expect(after("web:1")).toContain("web was created")
+})
+
+it("a pod of a deleted Node may be terminating only during the quarantine", () => {
+  const node = objectOf("Node", "one")
+  const deletionTimestamp = "2026-01-01T00:00:00Z"
+  const after = (wait_ms) =>
+    new Outcomes()
+      .put(0, "nodes", node)
+      .put(0, "pods", objectOf("Pod", "web", { spec: { containers, nodeName: "one" } }, { deletionTimestamp }))
+      .drop(1_000, "nodes", node)
+      .check("cluster.workloads-converge", wait_ms)
+  expect(after(30_000)).toBe("not-yet-due")
+  expect(after(600_000)).toContain("is still terminating")
+})
+
+it("a ResourceQuota does not excuse its own wrong status in a recording", () => {
+  const spec = { hard: { pods: "5" } }
+  const withLimit = (pods) =>
+    new Outcomes({ isRecording: true })
+      .put(
+        0,
+        "resourcequotas",
+        objectOf("ResourceQuota", "q", { spec, status: { hard: { pods }, used: { pods: "0" } } })
+      )
+      .checkUntilEnd("resource-quota.usage-converges", 900_000)
+  expect(withLimit("5")).toBe("held")
+  expect(withLimit("4")).toContain("status.hard differs")
+})

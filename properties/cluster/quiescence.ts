@@ -1,10 +1,8 @@
 /**
  * Properties of a quiescent cluster: only Leases and Events are written, and the actual state is the desired one.
  *
- * Checked on the committed history. Exemptions: node heartbeats; the rate-limited tainting of dead nodes (one token per
- * 100 s in a large zone); a container that exits, crashes or cannot be pulled, and the resulting backoff cycle; and
- * memory pressure that comes and goes with the pods that cause it. A CronJob, its Jobs and their pods are exempt too,
- * but other workloads only if those pods preempt, have claims, or can resize a node group.
+ * Checked on the committed history. A Node's heartbeat is no write. A CronJob, its Jobs and their pods are exempt, but
+ * other workloads only if those pods preempt, have claims, or can resize a node group.
  */
 import { controllerOf } from "#model/controller.ts"
 import { evictingKeys, readyOf } from "#model/controllers/node-lifecycle/taints.ts"
@@ -17,11 +15,15 @@ import { quantity } from "#model/objects/quantity.ts"
 import { memoryPressureKey } from "#model/objects/taints.ts"
 import { kindOf } from "#model/observed.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { mayBeRejected, Restrictions } from "#properties/controller/rejections.ts"
+import { Restrictions } from "#properties/controller/rejections.ts"
 import { objectsAt } from "#properties/framework/event-objects.ts"
 import { workloadStatus } from "#properties/framework/foreign-writes.ts"
 import { committed, type Committed, type History, isChange } from "#properties/framework/history.ts"
 import { mayStillTerminate } from "#properties/framework/history/deadlines.ts"
+import { obstacleTo } from "#properties/framework/obstacles.ts"
+import { nodeNotReady } from "#properties/framework/obstacles/pods.ts"
+import type { CountExemption, Exemption, GiveUp } from "#properties/framework/property/kinds.ts"
+import { recordingEnded } from "#properties/framework/specification/checks.ts"
 import { failsItsHook, isPredictable } from "#properties/kubelet/programs.ts"
 import { about, eventually, needing, type Property, satisfied, sometimes } from "#properties/framework/property.ts"
 import { containersOf, initsOf, isSidecar, lastingOf } from "#model/objects/pod/roles.ts"
@@ -37,6 +39,23 @@ const consequence_ms = 60_000 // ASSUMED: scheduling, pulling and starting, with
 const written = ["object.", "run.started"] as const
 /** A deleted node's quarantine, plus a pod GC period before and after it, on a slow clock. */
 const collected_ms = slow(quarantine_ms + 2 * podGcPeriod_ms)
+
+const changeByThemselves: Exemption = {
+  name: "pods-change-by-themselves",
+  reason: "Pods that exit, crash, lack their image or follow a schedule keep causing writes."
+}
+const taintingLimited: Exemption = {
+  name: "rate-limited",
+  reason: "The node lifecycle controller taints the dead nodes of a large zone as slowly as one in 100 s."
+}
+const memoryInUse: Exemption = {
+  name: "memory-in-use",
+  reason: "Memory pressure comes and goes with the pods that cause it."
+}
+const inQuarantine: Exemption = {
+  name: "not-yet-due",
+  reason: "The pod garbage collector leaves the pods of a deleted Node until the Node's quarantine is over."
+}
 
 const exitingKinds: ReadonlySet<string> = new Set(["crasher", "job"])
 
@@ -150,7 +169,14 @@ const followsAnyPod = (line: Line): boolean => {
     : pod.type === "object.updated" && pod.object.spec.nodeName === undefined
 }
 
-const becomesQuiescent = (history: History) => {
+/** False for what a quiescent cluster still writes: Leases, Events and the heartbeats of Nodes. */
+const isWrite = (line: Line): boolean => {
+  const node = committed(line, "nodes")
+  if (node?.type === "object.updated") return !isHeartbeat(node.previous, node.object)
+  return isChange(line.event) && line.event.resource !== "events" && line.event.resource !== "leases"
+}
+
+const becomesQuiescent = (history: History, _?: GiveUp, exempted?: CountExemption) => {
   const { programs } = history
   let exemptUntil_ms = -1
   let last: Line | undefined
@@ -159,16 +185,18 @@ const becomesQuiescent = (history: History) => {
   const scheduledJobs = new Set<string>()
   let scheduledUntil_ms = -1
   let hasGroups = false
-  const isExempt = (line: Line): boolean => {
-    if (isChange(line.event) && line.event.resource === "events") return true
+  /** The time of the last write that each exemption has covered. */
+  const covered_ms = new Map<Exemption, number>()
+  const exemptionOf = (line: Line): Exemption | undefined => {
     const node = committed(line, "nodes")
-    if (node !== undefined) {
-      // Node groups scale up and down with the needs of such pods.
-      if (hasGroups && selfChanging.size > 0) return true
-      return node.type === "object.updated" &&
-        (isHeartbeat(node.previous, node.object) || isTainting(node.previous, node.object)
-          || memoryUsers.explains(node.previous, node.object, line.at_ms))
-    }
+    if (node === undefined) return followsChangingPods(line) ? changeByThemselves : undefined
+    // Node groups scale up and down with the needs of such pods.
+    if (hasGroups && selfChanging.size > 0) return changeByThemselves
+    if (node.type !== "object.updated") return undefined
+    if (isTainting(node.previous, node.object)) return taintingLimited
+    return memoryUsers.explains(node.previous, node.object, line.at_ms) ? memoryInUse : undefined
+  }
+  const followsChangingPods = (line: Line): boolean => {
     if (isOfSchedule(line)) return true
     const set = committed(line, "replicasets") ?? committed(line, "replicationcontrollers")
     if (set?.object.spec.template.spec !== undefined && changesByItself(programs, set.object.spec.template)) return true
@@ -176,7 +204,7 @@ const becomesQuiescent = (history: History) => {
     if (pod !== undefined) memoryUsers.onEvent(pod, line.at_ms, programs)
     if (pod !== undefined && isSelfChanging(pod, line.at_ms)) return true
     if (selfChanging.size > 0 && isChange(line.event) && reflectsPods.has(line.event.resource)) return true
-    return !isChange(line.event) || line.event.resource === "leases" || line.at_ms <= exemptUntil_ms
+    return line.at_ms <= exemptUntil_ms
   }
   const isOfSchedule = (line: Line): boolean => {
     const pod = committed(line, "pods")
@@ -202,12 +230,18 @@ const becomesQuiescent = (history: History) => {
   return {
     line: (line: Line) => {
       if (line.event.type === "run.started") hasGroups = line.event.cloud !== undefined
-      if (!isExempt(line)) last = line
+      if (!isWrite(line)) return
+      const exemption = exemptionOf(line)
+      if (exemption === undefined) last = line
+      else covered_ms.set(exemption, line.at_ms)
     },
-    holds: () => last === undefined || history.at_ms - last.at_ms >= quiet_ms ? satisfied
-      : about(objectsAt(history.now, last),
-        `${whatOf(last)} at ${(last.at_ms / 1000).toFixed(1)} s, ${Math.round(history.at_ms - last.at_ms)} ms ` +
-        "before the end")
+    holds: () => {
+      for (const [exemption, at_ms] of covered_ms) if (history.at_ms - at_ms < quiet_ms) exempted?.(exemption)
+      return last === undefined || history.at_ms - last.at_ms >= quiet_ms ? satisfied
+        : about(objectsAt(history.now, last),
+          `${whatOf(last)} at ${(last.at_ms / 1000).toFixed(1)} s, ${Math.round(history.at_ms - last.at_ms)} ms ` +
+          "before the end")
+    }
   }
 }
 
@@ -218,23 +252,24 @@ const whatOf = ({ event }: Line): string => {
 }
 
 /** Every ReplicaSet has its desired active pods, and no pod that should be removed is still terminating. */
-const desiredIsActual = (history: History) => {
+const desiredIsActual = (history: History, _?: GiveUp, exempted?: CountExemption) => {
   const { now } = history
   history.part(Restrictions)
-  /** True if the removal may still be pending: the kubelet may be dead, or the Node's quarantine may not be over. */
-  const isHeld = (nodeName = ""): boolean => {
+  /** Why the removal of a pod from that Node may still be pending. */
+  const delayOn = (nodeName = ""): Exemption | undefined => {
     const node = now.nodes.named(nodeName)
-    if (node !== undefined) return readyOf(node) !== "True"
+    if (node !== undefined) return readyOf(node) !== "True" ? nodeNotReady : undefined
     const [last] = now.nodes.history(nodeName)
-    return last !== undefined && history.at_ms - last.at_ms < collected_ms
+    return last !== undefined && history.at_ms - last.at_ms < collected_ms ? inQuarantine : undefined
   }
   return {
     holds: () => {
       for (const pod of now.pods.all()) {
         const { deletionTimestamp, finalizers = [], name } = pod.metadata
         if (deletionTimestamp === undefined || finalizers.length > 0) continue
-        if (!isHeld(pod.spec.nodeName) && !mayStillTerminate(history, pod)) return about([pod],
-          `pod ${name} is still terminating`)
+        const delay = delayOn(pod.spec.nodeName) ?? (mayStillTerminate(history, pod) ? recordingEnded : undefined)
+        if (delay === undefined) return about([pod], `pod ${name} is still terminating`)
+        exempted?.(delay)
       }
       let count = 0
       for (const set of now.replicasets.all()) {
@@ -246,9 +281,10 @@ const desiredIsActual = (history: History) => {
         const name = `replica set ${metadata.name}`
         if (status.replicas !== actual) return { field: "status.replicas",
           ...about([set], `${name} has status.replicas ${status.replicas}, expected ${actual}`) }
-        const isShort = actual < spec.replicas && mayBeRejected(history, set)
-        if (actual !== spec.replicas && !isShort) return about([set],
-          `${name} has ${actual} pods, expected ${spec.replicas}`)
+        if (actual === spec.replicas) continue
+        const obstacle = actual < spec.replicas ? obstacleTo("creation", set, history) : undefined
+        if (obstacle === undefined) return about([set], `${name} has ${actual} pods, expected ${spec.replicas}`)
+        exempted?.(obstacle)
       }
       return count
     }

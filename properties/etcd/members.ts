@@ -4,7 +4,7 @@
  */
 import type { Line } from "#model/events.ts"
 import { hasPrefix } from "#model/objects/prefix.ts"
-import { always, satisfied, type Property } from "#properties/framework/property.ts"
+import { always, type Exemption, satisfied, type Property } from "#properties/framework/property.ts"
 import { Latest } from "#traces/latest.ts"
 
 interface Watch {
@@ -23,12 +23,18 @@ interface Member {
 
 const remembered_max = 10_000 // ASSUMED: some minutes of a large cluster
 
+const farBehind: Exemption = {
+  name: "long-history",
+  reason: "The changes that a member owes its watches are not checked while it is thousands of revisions behind."
+}
+
 class Members {
   readonly #members = new Map<string, Member>()
-  /** The keys of the newest revisions. A member that is further behind is not checked. */
+  /** The keys of the newest revisions. */
   readonly #keys = new Latest<number, Array<string>>(remembered_max)
+  #newest = 0
 
-  onEvent(line: Line): string | undefined {
+  onEvent(line: Line): string | Exemption | undefined {
     const { actor, event } = line
     switch (event.type) {
       case "object.created":
@@ -38,6 +44,7 @@ class Members {
         const keys = this.#keys.get(event.revision)
         if (keys === undefined) this.#keys.set(event.revision, [event.key])
         else keys.push(event.key)
+        this.#newest = event.revision
         return undefined
       }
       case "process.crashed":
@@ -54,7 +61,7 @@ class Members {
     }
   }
 
-  #check(member: Member, { actor, at_ms, entity, event }: Line): string | undefined {
+  #check(member: Member, { actor, at_ms, entity, event }: Line): string | Exemption | undefined {
     const { applied, sent, watches } = member
     const isOther = event.type === "entry.applied" && event.revision !== sent?.revision
     if (sent !== undefined && (at_ms !== sent.at_ms || isOther)) {
@@ -103,9 +110,9 @@ class Members {
     }
   }
 
-  #unsent({ applied, watches }: Member, actor: string): string | undefined {
+  #unsent({ applied, watches }: Member, actor: string): string | Exemption | undefined {
     const keys = this.#keys.get(applied)
-    if (keys === undefined) return undefined
+    if (keys === undefined) return this.#newest - applied >= remembered_max ? farBehind : undefined
     for (const key of keys) {
       for (const { isSynced, name, next, prefix } of watches.values()) {
         if (isSynced && next <= applied && hasPrefix(key, prefix)) {

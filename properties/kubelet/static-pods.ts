@@ -20,6 +20,7 @@ import { refOfKey } from "#properties/framework/object-ref.ts"
 import {
   about, always, eventually, type MonitorResult, needing, type Property, satisfied, sometimes
 } from "#properties/framework/property.ts"
+import type { CountExemption, Exemption, GiveUp } from "#properties/framework/property/kinds.ts"
 import { Waits } from "#properties/kubelet/waits.ts"
 import { endOf_ms } from "#properties/kubelet/waits/wait.ts"
 import { isMirrorRefused, mirrorRefused } from "#properties/kubelet/refused-mirrors.ts"
@@ -106,8 +107,12 @@ const healthySince_ms = (history: History, machine: string): number => Math.max(
   ...history.part(NodeFaults).of(machine).map(({ fault, to_ms }) =>
     networkFault.test(fault.type) ? 0 : fault.type === "runtime.slow" ? to_ms + fault.latency_ms : to_ms))
 
-/** A pod with a node selector may need the Node to be read again. */
-const startsWithoutApi = (history: History) => {
+const readsNode: Exemption = {
+  name: "node-read-in-progress",
+  reason: "A kubelet admits no other pod while it reads its Node again for a pod with a node selector or an affinity."
+}
+
+const startsWithoutApi = (history: History, _?: GiveUp, exempted?: CountExemption) => {
   const [kubelets, manifests, waits] = [history.part(Kubelets), history.part(Manifests), history.part(Waits)]
   /** After a fault, the read for a static pod may last until its timeout, and so outlast the pod's manifest. */
   const staticPodsOn = (node: string): ReadonlyArray<Pod> => history.faultFree.isSinceStart
@@ -120,11 +125,18 @@ const startsWithoutApi = (history: History) => {
         && !isMirror(pod) && kubelets.worker(node, pod.metadata.uid) === undefined)
   /** By uid: the last time at which the kubelet had nothing to do for the pod. */
   const idle_ms = new Map<string, number>()
+  const counted = new Set<string>()
   const firstOverdue = (): MonitorResult => {
     const { at_ms } = history
     for (const [name, { pod, since }] of manifests.current) {
       const { metadata: { uid }, spec: { nodeName = "", nodeSelector } } = pod
-      if (nodeSelector !== undefined || kubelets.worker(nodeName, uid) || mayReadNode(nodeName)) idle_ms.set(uid, at_ms)
+      const isAdmitted = kubelets.worker(nodeName, uid) !== undefined
+      const awaitsRead = !isAdmitted && (nodeSelector !== undefined || mayReadNode(nodeName))
+      if (awaitsRead && !counted.has(uid) && at_ms - since.at_ms > startDeadline_ms) {
+        counted.add(uid)
+        exempted?.(readsNode)
+      }
+      if (isAdmitted || awaitsRead) idle_ms.set(uid, at_ms)
       else idle_ms.set(uid, Math.max(idle_ms.get(uid) ?? 0, Math.min(at_ms, endOf_ms(waits.ofStaticPod(pod)))))
       const since_ms = Math.max(since.at_ms, idle_ms.get(uid) ?? 0, healthySince_ms(history, nodeName))
       if (at_ms - since_ms > startDeadline_ms) {

@@ -120,12 +120,15 @@ it("a container's memory justifies a shortage only for one call after its exit",
 it("a read of the Node outlasts its manifest only after a fault, and only until its timeout", () => {
   const selecting = podOf("web:1", { nodeSelector: { team: "a" } })
   const reset = { id: 1, at_ms: 19_000, type: "network.reset", from: "worker-1", to: "cp-0" }
-  const ifIdleUntil = (at_ms: number, faults: ReadonlyArray<object>): string | undefined => {
+  const id = "kubelet.static-pods-start-without-api"
+  const ifIdleUntil = (at_ms: number, faults: ReadonlyArray<object>): string => {
     const { lines } = runOf({}, at_ms, faults, [manifest(20_000, selecting), manifest(30_000, podOf("web:1"))])
     const idle = lines.filter(({ event }) => !/^(podWorker|sandbox|container)/.test(event.type))
-    return violation("kubelet.static-pods-start-without-api", idle)
+    const monitors = new Monitors(properties.filter((property) => property.id === id))
+    const [broken] = monitors.onEvent(idle.map((line, seq) => ({ ...line, seq })))
+    return broken?.message ?? Object.keys(monitors.cases[id]!.exempted).join()
   }
-  expect(ifIdleUntil(130_000, [reset])).toBeUndefined()
+  expect(ifIdleUntil(130_000, [reset])).toBe("node-read-in-progress")
   expect(ifIdleUntil(160_000, [reset])).toContain("has not started static pod")
   expect(ifIdleUntil(80_000, [])).toContain("has not started static pod")
 })
