@@ -126,8 +126,9 @@ it.each(withVerdict)("$name, as JSON", async (invocation) => {
     verdict,
     json.status
   ])
-  if (invocations.includes(invocation)) expect(lostSinceRelease(invocation, json)).toEqual([])
   if (isOfCorrectCluster(invocation)) await expectJudgeToHold(json.directory)
+  // This removes the directory.
+  if (invocations.includes(invocation)) expect(lostSinceRelease(invocation, json)).toEqual([])
 })
 
 const withTypo = ["campaign", "openb", "controller", "scenario", "serve", "envtest", "judge"].map(
