@@ -176,8 +176,9 @@ class Comparison {
       const expected = isPart && lacking.length === 0 ? "lacks that" : `is ${shownValues(entry, lacking, extra[0])}`
       const isHidden = entry.ref.kind === "Secret" && extra.length > 0 && lacking.length > 0
       const text = isHidden ? `${field} has another value than it has` : `${field} ${found}, but ${expected}`
-      // Other tools add labels and annotations too, so many controllers merge them and remove none.
-      const isKeptMetadata = /(^|\.)metadata\.(labels|annotations)\./.test(field) && fresh.length === 0
+      // Other tools add labels and annotations too, so many controllers merge those of a child and remove none.
+      const isKeptMetadata =
+        entry.isCreated && fresh.length === 0 && /(^|\.)metadata\.(labels|annotations)\./.test(field)
       return [{ entry, field, text, isDoubtful: isKeptMetadata || isImmutableIn(entry.ref.kind, field) }]
     })
   }
