@@ -30,7 +30,7 @@ it("a block is open unless some profile has run it, or its function has a reason
 })
 
 it("the stored reasons are known ones, and each area has a suite", () => {
-  expect(storedReasons().length).toBeGreaterThan(0)
+  expect(Object.keys(areas).flatMap(storedReasons).length).toBeGreaterThan(0)
   expect(() => parseReasons("header\na.go\tf\thard\t1")).toThrow("bad reason")
   const components = suites.map(({ component }) => component)
   expect(Object.values(areas).filter(({ component }) => !components.includes(component))).toEqual([])

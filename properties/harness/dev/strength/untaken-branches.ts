@@ -80,7 +80,7 @@ const plays = values.from.length === 0 || values.case.length > 0
 const played = plays ? [play(area, values.case, values.out ?? join("coverage", name))] : []
 
 const blocks = blocksOf(area, [...values.from, ...played])
-const account = accountFor(blocks, storedReasons())
+const account = accountFor(blocks, storedReasons(name))
 account.open.forEach(list)
 const total = sumOf(blocks, ({ statements }) => statements)
 const covered = sumOf(blocks, ({ hasRun, statements }) => (hasRun ? statements : 0))

@@ -1,5 +1,5 @@
-/** Why no case takes a block of Kubernetes. reasons.tsv has the model-labelled reasons, by function. */
-import { readFileSync } from "node:fs"
+/** Why no case takes a block of Kubernetes. reasons/AREA.tsv has the model-labelled reasons, by function. */
+import { existsSync, readFileSync } from "node:fs"
 import { groupBy } from "#properties/framework/group-by.ts"
 import type { SourceBlock } from "#properties/harness/dev/strength/untaken-branches/blocks.ts"
 import { sumOf } from "#properties/harness/engine/counts.ts"
@@ -37,8 +37,10 @@ export const parseReasons = (text: string): ReadonlyArray<StoredReason> =>
       return { file, function: name, reason: reason as Reason, blocks: blocks === "all" ? Infinity : Number(blocks) }
     })
 
-export const storedReasons = (): ReadonlyArray<StoredReason> =>
-  parseReasons(readFileSync(new URL("reasons.tsv", import.meta.url), "utf8"))
+export const storedReasons = (area: string): ReadonlyArray<StoredReason> => {
+  const file = new URL(`reasons/${area}.tsv`, import.meta.url)
+  return existsSync(file) ? parseReasons(readFileSync(file, "utf8")) : []
+}
 
 export interface OpenFunction {
   /** All its untaken blocks, because the reasons do not say which blocks they are for. */
