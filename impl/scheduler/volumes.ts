@@ -10,7 +10,7 @@ import type { Client } from "#impl/client.ts"
 import type { ApiError } from "#impl/client/errors.ts"
 import type { Informer, Informers } from "#impl/informer.ts"
 import type { Cell, Process } from "#impl/ports.ts"
-import type { NodeInfo } from "#impl/scheduler/node-info.ts"
+import { type NodeInfo, sameRecord } from "#impl/scheduler/node-info.ts"
 import type { StorageCapacities } from "#impl/scheduler/storage-capacity.ts"
 import { isReachable, type Offer, offerOf, type Place } from "#impl/scheduler/volume-offer.ts"
 import { allowsNode } from "#impl/controller/allowed-topologies.ts"
@@ -32,6 +32,7 @@ export interface NotBound {
 const notBound = (message: string): Effect.Effect<never, NotBound> => Effect.fail({ _tag: "NotBound", message })
 const claimIsGone = "failed to check provisioning pvc: not found"
 const nodeIsGone = "failed to get node: not found"
+const unreachable = "pv node affinity doesn't match node"
 
 export const isBound = (claim: PersistentVolumeClaim): boolean =>
   (claim.spec.volumeName ?? "") !== "" && annotationOf(claim, bindCompleted) !== undefined
@@ -96,7 +97,12 @@ export class Volumes {
     this.#volumes.addHandlers({
       added: volumeChanged, updated: (_before, volume) => volumeChanged(volume), deleted: wakeWaiters
     })
-    this.#nodeObjects.addHandlers({ deleted: wakeWaiters })
+    this.#nodeObjects.addHandlers({
+      updated: (before, after) => {
+        if (!sameRecord(before.metadata.labels, after.metadata.labels)) wakeWaiters()
+      },
+      deleted: wakeWaiters
+    })
     this.#pods.addHandlers({ deleted: wakeWaiters })
     this.#claims.addHandlers({
       added: claimChanged, updated: (_before, claim) => claimChanged(claim), deleted: wakeWaiters
@@ -122,6 +128,9 @@ export class Volumes {
   /** The claim's volume. Undefined if the claim has none, or the volume is not in the informer cache. */
   volumeOf(key: string): PersistentVolume | undefined {
     return this.#volumes.get(this.#claims.get(key)?.spec.volumeName ?? "")
+  }
+  hasClass({ spec: { storageClassName = "" } }: PersistentVolumeClaim): boolean {
+    return this.#classes.get(storageClassName) !== undefined
   }
   /** Whether the claim's StorageClass has the binding mode WaitForFirstConsumer. */
   waitsForConsumer({ spec: { storageClassName = "" } }: PersistentVolumeClaim): boolean {
@@ -176,8 +185,6 @@ export class Volumes {
    * claims are bound already.
    * Deviates: The scheduler checks a pod's claims whenever one changes; Kubernetes polls every second. The message of a
    * failure does not name the object.
-   * Deviates: If another client reverts the scheduler's write to a claim or volume, the scheduler notices only when the
-   * binding times out.
    */
   preBind(
     pod: Pod, node: NodeInfo | undefined, publishNomination: Effect.Effect<void>
@@ -194,8 +201,9 @@ export class Volumes {
       // The reservation failed: another pod took the volume after this pod was filtered.
       if (offer === undefined) return yield* notBound("the volume is reserved for another claim")
       if (offer.bindings.length + offer.claimsToProvision.length > 0) yield* publishNomination
+      const reserved: Array<PersistentVolume> = []
       for (const { claim, volume } of offer.bindings) {
-        yield* this.#client.update("persistentvolumes", withClaimRef(volume, claim))
+        reserved.push(yield* this.#client.update("persistentvolumes", withClaimRef(volume, claim)))
       }
       /** By claim key: a resourceVersion at which the claim had this node selected. */
       const selected = new Map<string, number>()
@@ -212,16 +220,28 @@ export class Volumes {
       while (!this.#isReady(claims)) {
         const isGone = this.#pods.get(keyOf(pod))?.metadata.uid !== pod.metadata.uid
         // Check before the first wait too: the pod may have been deleted while the claims were written.
-        const reason = isGone ? "pod does not exist any more" : checkObsolete()
+        const reason = isGone ? "pod does not exist any more" : checkObsolete() ?? this.#whyLost(reserved, node)
         if (reason !== undefined) return yield* notBound(reason)
         if (this.#hasLostSelection(selected)) return yield* notBound("provisioning failed for PVC")
         if (this.#process.monotonic_ms() >= until_ms) return yield* notBound("context deadline exceeded")
         yield* this.#awaitChange(until_ms)
       }
       const areReachable = claims.every((key) => isReachable(this.volumeOf(key)!, node))
-      const reason = checkObsolete() ?? (areReachable ? undefined : "pv node affinity doesn't match node")
+      const reason = checkObsolete() ?? (areReachable ? undefined : unreachable)
       if (reason !== undefined) return yield* notBound(reason)
     })
+  }
+
+  /** Why a volume that the scheduler has reserved can no longer be bound for this node (checkBindings). */
+  #whyLost(reserved: ReadonlyArray<PersistentVolume>, node: Place): string | undefined {
+    for (const { metadata } of reserved) {
+      const volume = this.#volumes.get(metadata.name)
+      if (volume === undefined) return "failed to check binding: not found"
+      if (Number(volume.metadata.resourceVersion) < Number(metadata.resourceVersion)) continue
+      if (!isReachable(volume, node)) return unreachable
+      if ((volume.spec.claimRef?.uid ?? "") === "") return "ClaimRef got reset for pv"
+    }
+    return undefined
   }
 
   /** True if the provisioner has cleared a claim's selected node since that resourceVersion (checkBindings). */

@@ -15,7 +15,9 @@ export const nodeVolumeLimits: Plugin = {
     if (podClaims.length === 0 || volumes === undefined) return undefined
     const isOfCsi = (key: string): boolean => {
       const volume = volumes.volumeOf(key)
-      return volume === undefined || volume.spec.csi !== undefined
+      if (volume !== undefined) return volume.spec.csi !== undefined
+      const claim = volumes.claim(key)
+      return claim !== undefined && volumes.hasClass(claim)
     }
     return ({ name, pods }) => {
       const limit = volumes.limitOf(name)
