@@ -24,6 +24,7 @@ export { failedThenSucceeded } from "#properties/known-defects/failed-then-succe
 export { finishedPodReservedAgain } from "#properties/known-defects/finished-pod-reserved-again.ts"
 export { firstSyncNotRetried } from "#properties/known-defects/first-sync-not-retried.ts"
 export { foregroundCycle } from "#properties/known-defects/foreground-cycle.ts"
+export { foreignClaimStopsScheduling } from "#properties/known-defects/foreign-claim-stops-scheduling.ts"
 export { generationInherited } from "#properties/known-defects/generation-inherited.ts"
 export { guessedShare } from "#properties/known-defects/guessed-share.ts"
 export { hostPortForgotten } from "#properties/known-defects/host-port-forgotten.ts"

@@ -11,12 +11,14 @@ import {
   taints
 } from "#properties/harness/engine/suite/components/scheduler/node-filters.ts"
 import { nominations } from "#properties/harness/engine/suite/components/scheduler/nominations.ts"
+import { pendingVolumes } from "#properties/harness/engine/suite/components/scheduler/pending-volumes.ts"
 import { podAffinity, topologySpread } from "#properties/harness/engine/suite/components/scheduler/pod-filters.ts"
 import { podLevelResources } from "#properties/harness/engine/suite/components/scheduler/pod-level-resources.ts"
 import { preemption, withPriorityClasses } from "#properties/harness/engine/suite/components/scheduler/preemption.ts"
 import { closings, queue } from "#properties/harness/engine/suite/components/scheduler/queue.ts"
 import { failedWrites, restarts, slowBindings } from "#properties/harness/engine/suite/components/scheduler/recovery.ts"
 import { scores } from "#properties/harness/engine/suite/components/scheduler/scores.ts"
+import { singleCauses } from "#properties/harness/engine/suite/components/scheduler/single-causes.ts"
 import { storageCapacity } from "#properties/harness/engine/suite/components/scheduler/storage-capacity.ts"
 import { volumeChanges } from "#properties/harness/engine/suite/components/scheduler/volume-changes.ts"
 import { volumeFilters } from "#properties/harness/engine/suite/components/scheduler/volumes.ts"
@@ -55,8 +57,9 @@ export const schedulerSuite: Suite = {
     queue,
     watches: [...wakeUps, ...closings],
     pairs,
+    "single-causes": singleCauses.map(withStorage),
     preemption: [...preemption, ...nominations].map(withPriorityClasses),
-    volumes: [...volumeFilters, ...volumeChanges].map(withStorage),
+    volumes: [...volumeFilters, ...volumeChanges, ...pendingVolumes].map(withStorage),
     "storage-capacity": storageCapacity.map(withStorage),
     devices,
     scores,

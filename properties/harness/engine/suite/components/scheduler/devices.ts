@@ -64,6 +64,7 @@ import {
   requesting,
   schedulerProcess
 } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
+import { failing } from "#properties/harness/engine/suite/components/scheduler/recovery.ts"
 import {
   allocatedClaim,
   claims,
@@ -371,6 +372,18 @@ const deletions: ReadonlyArray<Situation> = futureNeeds.flatMap((watched) => [
   { ...replaced(watched), ends: hasDevices(0) }
 ])
 
+/** The node has no third device, so the pod fits again only if both allocations of the failed attempt are dropped. */
+const failedAllocation: Situation = {
+  ...arrives(
+    "A pod gets the devices of its two claims although the first allocation fails once",
+    [slice([small, small]), claim(), claim({}, "second")],
+    [...isBound(), ...counted(claims, 2, { status: { allocation: {}, reservedFor: [{ name: "pod" }] } })],
+    [newPod({ spec: withClaims("gpu", "second") })]
+  ),
+  faults: (["update", "patch"] as const).map((verb) => failing({ verb, resource: `${claims}/status` })),
+  isAlone: true
+}
+
 export const devices: ReadonlyArray<Situation> = [
   ...counts,
   ...selectors,
@@ -380,6 +393,7 @@ export const devices: ReadonlyArray<Situation> = [
   ...additions,
   ...additions.flatMap((situation) => missedByWatch(schedulerProcess, { ...situation, timeline: [] })),
   ...changes,
+  failedAllocation,
   ...deletions,
   ...deletions.flatMap((situation) => missedByWatch(schedulerProcess, situation))
 ]

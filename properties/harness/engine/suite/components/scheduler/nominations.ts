@@ -36,7 +36,8 @@ import {
 } from "#properties/harness/engine/suite/components/scheduler/preemption.ts"
 import { change, counted, relabel, removeNow, reserved } from "#properties/harness/engine/suite/objects.ts"
 
-const slowVictim = boundPod("low", ranked(0, "4", { terminationGracePeriodSeconds: 3_600 }))
+const slowToStop = { terminationGracePeriodSeconds: 3_600 }
+const slowVictim = boundPod("low", ranked(0, "4", slowToStop))
 const preemptor: Layout = { ...ranked(10, "3"), node: { allocatable: { cpu: "5" } }, others: [slowVictim] }
 export const nominated = waiting(preemptor)
 const withSecondChoice = [openNode(b), victim("middle", 5, "4", b), ...nominated]
@@ -108,6 +109,18 @@ export const nominations: ReadonlyArray<Situation> = [
     given: withSecondChoice,
     when: [victim("high", 20, "4"), removeNow("pods", "low")],
     ...promptly([...isOn(b), ...preempted("low", "middle")])
+  },
+  {
+    name: "A nominated pod preempts elsewhere although a pod that a user has deleted is stopping on its node",
+    given: [boundPod("leaving", ranked(0, "0", slowToStop)), ...withSecondChoice],
+    when: [remove("pods", "leaving"), victim("high", 20, "4"), removeNow("pods", "low")],
+    ...promptly(isOn(b))
+  },
+  {
+    name: "A nominated pod adds no skew on a node that the selector of a spread pod excludes",
+    given: [openNode(b, { labels: { disk: "ssd" }, allocatable: { cpu: "1" } }), ...nominated],
+    when: [newPod({ spec: { nodeSelector: { disk: "ssd" }, ...spreading(constraint()) } }, "late")],
+    ends: isOn(b, "late")
   },
   {
     name: "A pod loses its nomination when a bound pod takes its room",

@@ -143,6 +143,10 @@ export const preemption: ReadonlyArray<Situation> = [
   refrains("if the pod on the node has a higher priority", { ...ranked(-1, "2"), others: full }),
   refrains("if its preemptionPolicy is Never", { ...ranked(10, "2", priorityOf(10, "Never")), others: full }),
   refrains("without preempting, if the empty node would be too small", { ...ranked(10, "5"), others: full }),
+  refrains("without preempting, if the full node lacks the topology key of its spread constraint", {
+    ...ranked(10, "2", spreading(constraint({ topologyKey: "plimsoll.test/absent" }))),
+    others: full
+  }),
   refrains("without preempting, if the node has a taint", {
     ...urgent,
     node: { spec: { taints: [reserved] } },

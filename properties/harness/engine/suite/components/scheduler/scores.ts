@@ -3,6 +3,7 @@
  * choice is judged by the profile "scores".
  */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
+import { zoneLabel } from "#model/objects/taints.ts"
 import {
   container,
   create,
@@ -37,7 +38,7 @@ import {
   podTerm,
   spreading
 } from "#properties/harness/engine/suite/components/scheduler/pod-filters.ts"
-import { type NodeFields, own } from "#properties/harness/engine/suite/objects.ts"
+import { createNode, type NodeFields, own } from "#properties/harness/engine/suite/objects.ts"
 
 const preferring = (says: string, layout: Layout, other: NodeFields = {}): Situation =>
   arrival(
@@ -55,6 +56,7 @@ const withWeight = (weight: number, node: string): Fields => ({ weight, preferen
 const withImage = (name: string): NodeFields => ({ images: [{ names: [name], sizeBytes: 50_000_000_000 }] })
 /** Without its preference the pod would go to the node `b`, which has a little more room. */
 const ballast = boundPod("ballast", { labels: {}, main: cpu("500m") })
+const withoutLabels = createNode(own("bare"), { labels: { [hostname]: undefined, [zoneLabel]: undefined } })
 
 const emptySet = workload("web", { replicas: 0 })
 const owners: Readonly<Record<string, SessionStep>> = {
@@ -98,6 +100,14 @@ export const scores: ReadonlyArray<Situation> = [
   preferring(
     "that its pod affinity prefers",
     { others: [boundPod("db", db)], spec: weighted("podAffinity", { podAffinityTerm: podTerm("db") }) },
+    inOtherRack
+  ),
+  preferring(
+    "that its pod affinity prefers, although a selected pod is on a node without labels",
+    {
+      others: [ballast, boundPod("db", db), withoutLabels, boundPod("far", db, own("bare"))],
+      spec: weighted("podAffinity", { podAffinityTerm: podTerm("db") })
+    },
     inOtherRack
   ),
   preferring(

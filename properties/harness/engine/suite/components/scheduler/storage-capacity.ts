@@ -65,6 +65,8 @@ const selectsAfter = (says: string, step: SessionStep): Situation => ({
   name: `A node is selected for a PVC that waits for storage capacity when ${says}`,
   given: waiting(tracked(pool({ capacity: "1023Mi" }))),
   when: [step],
+  // The change of any volume would hide a missing wake-up.
+  isAlone: true,
   ...promptly(isSelected)
 })
 

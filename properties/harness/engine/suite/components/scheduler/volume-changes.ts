@@ -1,7 +1,7 @@
 /** The cases in which the storage of a pod changes before it arrives, or while it waits. */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { driver, selectedNode } from "#model/objects/volume-constants.ts"
+import { driver } from "#model/objects/volume-constants.ts"
 import {
   after,
   create,
@@ -13,25 +13,20 @@ import {
   remove,
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import { caseId, type Situation } from "#properties/harness/engine/suite/case.ts"
+import type { Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   a,
   fits,
   hostname,
   isBound,
-  isOn,
   isRejected,
   newPod,
-  observed_ms,
-  openNode,
   prompt_ms,
   promptly,
   schedulerProcess,
   setUp,
-  waiting,
   waits
 } from "#properties/harness/engine/suite/components/scheduler/layout.ts"
-import { cpu } from "#properties/harness/engine/suite/components/scheduler/node-filters.ts"
 import { b } from "#properties/harness/engine/suite/components/scheduler/pod-filters.ts"
 import { failing } from "#properties/harness/engine/suite/components/scheduler/recovery.ts"
 import {
@@ -42,7 +37,6 @@ import {
   delayed,
   exclusive,
   inZone,
-  isSelected,
   limited,
   local,
   onNode,
@@ -54,7 +48,7 @@ import {
 } from "#properties/harness/engine/suite/components/scheduler/volumes.ts"
 import { type Obstacle, wokenBy } from "#properties/harness/engine/suite/components/scheduler/wake-ups.ts"
 import { change, claimSpec, own, relabel, removeByForce } from "#properties/harness/engine/suite/objects.ts"
-import { sometime, withoutDeadlines } from "#properties/harness/engine/suite/outcomes.ts"
+import { withoutDeadlines } from "#properties/harness/engine/suite/outcomes.ts"
 import { expiredWatch, relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 import { added, patched, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
 
@@ -149,7 +143,7 @@ const obstaclesOfVolumes: ReadonlyArray<Obstacle> = [
 ]
 
 /** The binder may need its next resync, which comes every 15 s. */
-const withBinder_ms = prompt_ms + 15_000
+export const withBinder_ms: number = prompt_ms + 15_000
 
 const wakeUps = obstaclesOfVolumes.flatMap((obstacle) => wokenBy(obstacle, withBinder_ms))
 
@@ -221,40 +215,6 @@ const withExpiredWatches = (situation: Situation): Situation => ({
   ]
 })
 
-/** No provisioner serves this class, so the pod holds its place on the node until a case acts. */
-const unserved = create(
-  "storageclasses",
-  named(local, { provisioner: "example.com/absent", volumeBindingMode: "WaitForFirstConsumer" })
-)
-const awaitingVolume = waiting({ ...withData(unserved, claim("data")), main: cpu("3") })
-
-const slowProvisioning: ReadonlyArray<Situation> = [
-  {
-    name: "A pod is bound when the volume for its selected node appears after 40 s",
-    given: awaitingVolume,
-    when: [after(40_000, volume("data", { claimRef: { namespace: caseId, name: "data" } }))],
-    ...promptly([...isBound(), ...isSelected], withBinder_ms)
-  },
-  {
-    name: "A pod gets another node when the provisioner rejects the selected one",
-    given: awaitingVolume,
-    when: [
-      change("nodes", a, { unschedulable: true }),
-      openNode(b),
-      volume("data", onNode(b)),
-      after(observed_ms, patch(claims, "data", { metadata: { annotations: { [selectedNode]: null } } }))
-    ],
-    ...promptly(isOn(b), withBinder_ms)
-  },
-  {
-    name: "A pod gets the place of a pod that is deleted while its volume is provisioned",
-    given: [...awaitingVolume, after(2_000, newPod({ main: cpu("3") }, "second"))],
-    when: [remove("pods", "pod")],
-    ends: isBound("second"),
-    timeline: sometime(isBound("second"), { until_ms: prompt_ms })
-  }
-]
-
 const afterFailure = (says: string, resource: string, others: Steps): Situation => ({
   ...fits(`although the request that ${says} fails once`, withData(...others, claim("data"))),
   faults: [failing({ verb: "update", resource }), failing({ verb: "patch", resource })],
@@ -265,7 +225,6 @@ export const volumeChanges: ReadonlyArray<Situation> = [
   ...wakeUps.map(isolated),
   ...deletions,
   ...changes,
-  ...slowProvisioning,
   afterFailure("reserves its local volume", "persistentvolumes", [delayed, volume("data", onNode(a))]),
   afterFailure("selects the node of its PVC", claims, [provisioning]),
   ...[...wakeUps, ...deletions].map(withExpiredWatches)

@@ -39,7 +39,7 @@ import {
   withPriorityClasses
 } from "#properties/harness/engine/suite/components/scheduler/preemption.ts"
 import { claimSpec, counted, own } from "#properties/harness/engine/suite/objects.ts"
-import type { Counts } from "#properties/harness/engine/suite/outcomes.ts"
+import { type Counts, unlessDefect } from "#properties/harness/engine/suite/outcomes.ts"
 
 export const claims = "persistentvolumeclaims"
 export const local = own("local")
@@ -105,7 +105,7 @@ const withoutProvisioner: Steps = [
   create("storageclasses", named(local, { provisioner: own("driver"), volumeBindingMode: "WaitForFirstConsumer" }))
 ]
 const nfs = { capacity: { storage: "1Gi" }, accessModes: claimSpec.accessModes, nfs: { server: "nfs", path: "/" } }
-const onNfs: Steps = [
+export const onNfs: Steps = [
   create("persistentvolumes", named(own("data"), { spec: { ...nfs, storageClassName: local } })),
   claim("data", { volumeName: own("data") })
 ]
@@ -118,6 +118,13 @@ const demands: Readonly<Record<string, Fields>> = {
   "its access mode": { accessModes: ["ReadWriteMany"] },
   "its volume mode": { volumeMode: "Block" },
   "the label that its PVC selects": { selector: { matchLabels: { disk: "ssd" } } }
+}
+
+/** The PVCs of a bound pod that belong to no driver, and so count towards no limit. */
+const uncounted: Readonly<Record<string, Steps>> = {
+  "does not exist": [],
+  "is unbound, and has no StorageClass": [claim("theirs", { storageClassName: "" })],
+  "is unbound, and its StorageClass does not exist": [claim("theirs", { storageClassName: own("absent") })]
 }
 
 /** Two pods arrive together, and the storage suffices for one. */
@@ -278,6 +285,20 @@ export const volumeFilters: ReadonlyArray<Situation> = [
     withData(...bound("data", {}, { "failure-domain.beta.kubernetes.io/region": "north" }))
   ),
   fits("to a node without room for volumes if its volume is not one of CSI", withData(csiNode(0), ...onNfs)),
+  ...Object.entries(uncounted).map(([says, steps]) =>
+    fits(
+      `if its volume is the only one that the node allows, and another pod's PVC ${says}`,
+      withData(csiNode(1), ...bound("data"), ...steps, boundPod("first", { spec: using("theirs") }))
+    )
+  ),
+  {
+    ...fits(
+      "if the ephemeral volume of another pod on its node has a PVC without an owner",
+      withData(csiNode(2), ...bound("data"), ...bound("first-data"), boundPod("first", { spec: withEphemeral }))
+    ),
+    ends: unlessDefect("foreign-claim-stops-scheduling", isBound()),
+    isAlone: true
+  },
   competing("the only local volume", [delayed, volume("data", onNode(a)), claim("data"), claim("logs")], "logs"),
   competing("one ReadWriteOncePod volume", bound("data", { accessModes: ["ReadWriteOncePod"] }), "data"),
   competing("the node's last place for a volume", [csiNode(1), ...bound("data"), ...bound("logs")], "logs"),

@@ -66,10 +66,10 @@ export interface Obstacle extends Layout {
 const labelNode = (node: string, labels: Fields): Steps => [relabel("nodes", node, labels)]
 const labelPod = (name: string, app: string): Steps => [relabel("pods", name, labelled(app))]
 const deleted = (name: string): Steps => [remove("pods", name)]
-const tolerate = (key: string): Steps => [
+export const tolerate = (key: string): Steps => [
   patch("pods", "pod", [{ op: "add", path: "/spec/tolerations/-", value: { key, operator: "Exists" } }], jsonPatch)
 ]
-const closed = { key: "team", value: "db", effect: "NoSchedule" }
+export const closed: Fields & { readonly key: string } = { key: "team", value: "db", effect: "NoSchedule" }
 const affine = (term: Fields): Fields => nodeAffinityOf({ matchExpressions: [term] })
 
 /** The ways in which the pod of this name stops using its node. */
