@@ -1,6 +1,7 @@
 /** Exemptions for races that runs rarely reach, each beside the nearest history that it does not cover. */
 import { describe, expect, it } from "vitest"
 import { uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
+import { containerOf } from "#model/objects/programs.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const runtime = "container-runtime/one"
@@ -393,6 +394,37 @@ it("a quiescent cluster may still taint a dead node, but not cordon it", () => {
       .check("cluster.quiesces", 1_000)
   expect(after({ taints: [{ key: "node.kubernetes.io/unreachable", effect: "NoExecute" }] })).toBe("rate-limited")
   expect(after({ unschedulable: true })).toContain("node one was updated")
+})
+
+it("a quiescent node may get memory pressure only if its pods can use up its memory", () => {
+  const node = (status) =>
+    objectOf("Node", "one", {
+      status: { capacity: { memory: "8Gi" }, conditions: [{ type: "MemoryPressure", status }] }
+    })
+  const using = (memory_mib) => {
+    const main = { name: "main", ...containerOf({ kind: "server", memory_mib }) }
+    return new Outcomes()
+      .put(0, "nodes", node("False"))
+      .put(0, "pods", objectOf("Pod", "web", { spec: { nodeName: "one", containers: [main] } }))
+      .put(100_000, "nodes", node("True"))
+      .check("cluster.quiesces", 1_000)
+  }
+  expect(using(8_100)).toBe("memory-in-use")
+  expect(using(6_000)).toContain("node one was updated")
+})
+
+it("a revision that an etcd member omits goes unchecked only if 10,000 have followed it", () => {
+  const appliedAfter = (changes) => {
+    const outcomes = new Outcomes()
+      .event(0, "etcd/0", { type: "raft.recovered", revision: 0 })
+      .event(0, "etcd/0", { type: "etcdWatch.opened", revision: 0, startRevision: 0, prefix: "/" }, "watch")
+    for (let revision = 1; revision <= changes; revision++) {
+      outcomes.event(0, "etcd", { type: "history.marked", revision, key: "/marker" })
+    }
+    return outcomes.event(1, "etcd/0", { type: "entry.applied", revision: 1 }).check("etcd.reported-revision-applied")
+  }
+  expect(appliedAfter(20_001)).toBe("long-history")
+  expect(appliedAfter(10_000)).toContain("did not send it")
 })
 
 it("a quiescent cluster may write a pod only if that pod changes by itself", () => {

@@ -30,15 +30,12 @@ import {
 } from "#properties/framework/property.ts"
 import type { CountExemption } from "#properties/framework/property/kinds.ts"
 import { isReady, nodeOf } from "#model/scheduler/fit.ts"
-import { clockSkew } from "#properties/framework/exemptions.ts"
+import { clockSkew, podsChangeByThemselves } from "#properties/framework/exemptions.ts"
 import { sync_ms } from "#properties/framework/history/bounds.ts"
 import { hasRefusedContainer } from "#properties/framework/obstacles/refusals.ts"
 
 /** Allows for detecting the loss, removing the Node and its pods, a group's backoff, and a new machine's boot. */
 const filled_ms = 600_000 // ASSUMED
-
-/** A pod whose program exits or fails by itself need not be running. */
-const changeByThemselves: Exemption = { name: "pods-change-by-themselves" }
 
 /** What some component must provide, or the reason why none must. */
 type Shortfall = string | Exemption | undefined
@@ -67,7 +64,7 @@ const shortfalls = (history: History, places: Places, frozen: () => ReadonlyArra
     if (pod.status.phase === "Running") return undefined
     if (frozen().includes(nodeName)) return nodeStaysFaulty
     if (!isReady(node)) return nodeNotReady
-    if (changesByItself(history.programs, pod, pod)) return changeByThemselves
+    if (changesByItself(history.programs, pod, pod)) return podsChangeByThemselves
     if (missingReference(now, pod) !== undefined) return lacksReference
     const isHeldUp = hasRefusedContainer(pod.spec)
       // The application decides when such an init container ends.
@@ -108,7 +105,7 @@ const replicasRun = (history: History, _?: unknown, exempted?: CountExemption) =
     if (typeof shortfall !== "string") return shortfall
     const workload = { metadata, spec: { template } }
     return obstacleTo("creation", workload, history)
-      ?? (changesByItself(history.programs, template) ? changeByThemselves : shortfall)
+      ?? (changesByItself(history.programs, template) ? podsChangeByThemselves : shortfall)
   }
 
   return {

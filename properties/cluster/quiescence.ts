@@ -31,6 +31,7 @@ import { memoryOf, portsOf, type Program } from "#model/objects/programs.ts"
 import { slow } from "#properties/framework/history/bounds.ts"
 import { type PodLike, toleratedStart_ms } from "#model/objects/programs/generic.ts"
 import type { Programs } from "#properties/framework/history/programs.ts"
+import { podsChangeByThemselves } from "#properties/framework/exemptions.ts"
 
 /** The required time without writes. Longer than every period except resyncs, which write nothing at quiescence. */
 const quiet_ms = 60_000 // ASSUMED
@@ -40,10 +41,6 @@ const written = ["object.", "run.started"] as const
 /** A deleted node's quarantine, plus a pod GC period before and after it, on a slow clock. */
 const collected_ms = slow(quarantine_ms + 2 * podGcPeriod_ms)
 
-const changeByThemselves: Exemption = {
-  name: "pods-change-by-themselves",
-  reason: "Pods that exit, crash, lack their image or follow a schedule keep causing writes."
-}
 const taintingLimited: Exemption = {
   name: "rate-limited",
   reason: "The node lifecycle controller taints the dead nodes of a large zone as slowly as one in 100 s."
@@ -189,9 +186,9 @@ const becomesQuiescent = (history: History, _?: GiveUp, exempted?: CountExemptio
   const covered_ms = new Map<Exemption, number>()
   const exemptionOf = (line: Line): Exemption | undefined => {
     const node = committed(line, "nodes")
-    if (node === undefined) return followsChangingPods(line) ? changeByThemselves : undefined
+    if (node === undefined) return followsChangingPods(line) ? podsChangeByThemselves : undefined
     // Node groups scale up and down with the needs of such pods.
-    if (hasGroups && selfChanging.size > 0) return changeByThemselves
+    if (hasGroups && selfChanging.size > 0) return podsChangeByThemselves
     if (node.type !== "object.updated") return undefined
     if (isTainting(node.previous, node.object)) return taintingLimited
     return memoryUsers.explains(node.previous, node.object, line.at_ms) ? memoryInUse : undefined

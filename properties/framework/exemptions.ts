@@ -37,3 +37,8 @@ export const nameTaken: Exemption = {
   name: "name-taken",
   reason: "The object that the controller has to create has a fixed name, and another owner's object has that name."
 }
+
+export const podsChangeByThemselves: Exemption = {
+  name: "pods-change-by-themselves",
+  reason: "Pods that exit, crash, lack their image or follow a schedule keep causing writes."
+}

@@ -13,12 +13,10 @@ import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { podsOf, type Target, targetResourceOf } from "#properties/controllers/horizontal-pod-autoscaler/targets.ts"
 import { slow, sync_ms } from "#properties/framework/history/bounds.ts"
 import { type Context, eventually } from "#properties/framework/property.ts"
+import { podsChangeByThemselves } from "#properties/framework/exemptions.ts"
 
 /** A stabilization window or a policy holds the scaling back for longer than a run waits. */
 const slowBehavior = { name: "slow-behavior" }
-
-/** The pods' programs keep exiting or changing their readiness, so their load never settles. */
-const podsChangeByThemselves = { name: "pods-change-by-themselves" }
 
 /** No metric gives a recommendation, so the autoscaler keeps the replicas. */
 const noUsableMetric = { name: "no-usable-metric" }

@@ -81,7 +81,7 @@ const findsMistakeInCheckout = async () => {
   expect((await inProcess("replay", trace)).stdout).toContain("byte for byte")
 }
 
-// Go compiles the checkout anew, which takes minutes.
+// Go compiles the checkout again, which takes minutes.
 if (playsEverything) it("--source finds a mistake in a checkout, and its trace replays", findsMistakeInCheckout)
 
 it.each([

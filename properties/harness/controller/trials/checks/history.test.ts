@@ -1,12 +1,13 @@
 import { expect, it } from "vitest"
+import { refText } from "#properties/framework/object-ref.ts"
 import { historyViolations } from "#properties/harness/controller/trials/checks/history.ts"
 import { StateTracker } from "#properties/harness/controller/trials/state.ts"
 
-const withChild = ({ annotations, data }) => {
+const withObject = ({ annotations, data, isCreated = true }) => {
   const tracker = new StateTracker([])
   const object = { kind: "ConfigMap", metadata: { name: "a", namespace: "default", uid: "1", annotations }, data }
   tracker.onEvent({ event: { type: "object.created", resource: "configmaps", object } })
-  tracker.onWritten("1", true)
+  tracker.onWritten("1", isCreated)
   return { state: tracker.state, isFailing: false, isCutOff: false }
 }
 
@@ -18,10 +19,17 @@ it.each([
     { annotations: { a: "new" } },
     "operator.history-independent"
   ],
+  [
+    "an annotation that stays on an object that is no child",
+    { annotations: { a: "old" }, isCreated: false },
+    { isCreated: false },
+    "operator.history-independent"
+  ],
   ["a missing annotation", {}, { annotations: { a: "new" } }, "operator.history-independent"],
   ["a key that stays", { data: { a: "old" } }, {}, "operator.history-independent"]
 ])("%s", (_, edited, created, id) => {
-  const [intent, after] = [new Map(), withChild(edited)]
+  const after = withObject(edited)
+  const intent = new Map(edited.isCreated === false ? [[refText(after.state[0].ref), {}]] : [])
   const transition = {
     before: after,
     after,
@@ -31,5 +39,5 @@ it.each([
     ownerOf: () => {},
     unstable: new Set()
   }
-  expect(historyViolations(transition, withChild(created), undefined)).toMatchObject([{ id }])
+  expect(historyViolations(transition, withObject(created), undefined)).toMatchObject([{ id }])
 })
