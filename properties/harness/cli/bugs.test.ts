@@ -127,9 +127,9 @@ it("--keep replaces the id of a merged property", () => {
   expect(row?.[3]).toBe("not found; side effect: `stateful-set.ordered-creation`")
 })
 
-it("docs/bugs-found.md is up to date and has every planted bug", () => {
-  const file = packageFile("docs/bugs-found.md")
+it("traces/bugs/README.md is up to date and has every planted bug", () => {
+  const file = packageFile("traces/bugs/README.md")
   const text = readFileSync(file, "utf8")
-  expect(text, "run npx plimsoll bugs --keep --markdown docs/bugs-found.md").toBe(refreshed(text, file))
+  expect(text, "run npx plimsoll bugs --keep --markdown traces/bugs/README.md").toBe(refreshed(text, file))
   expect(rowsIn(text, "bugs")).toHaveLength(catalogue.length)
 })

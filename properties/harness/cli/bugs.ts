@@ -19,7 +19,7 @@ const flags = {
   out: Flag.String("out").pipe(Flag.withDefault("plimsoll-out"),
     Flag.withDescription("Directory for the traces and shrunk inputs (default: plimsoll-out)")),
   markdown: Flag.String("markdown").pipe(Flag.optional,
-    Flag.withDescription("Markdown file whose tables receive the results, such as docs/bugs-found.md")),
+    Flag.withDescription("Markdown file whose tables receive the results, such as traces/bugs/README.md")),
   keep: toggle("keep", "Update the regressions, descriptions and ids in --markdown FILE, without searching"),
   classes: toggle("classes", "Use one defect of each of Sieve's classes per controller instead of the planted bugs"),
   fromOutside: toggle("from-outside",

@@ -16,7 +16,8 @@ const drawnCount = 20
 const budget_s = 60
 
 const bugsOf = (checkout: string): ReadonlyArray<string> =>
-  readdirSync(join(checkout, "traces", "bugs")).map((file) => basename(file, ".json").toUpperCase())
+  readdirSync(join(checkout, "traces", "bugs")).filter((file) => file.endsWith(".json"))
+    .map((file) => basename(file, ".json").toUpperCase())
 const lotOf = (id: string): string => createHash("sha256").update(id).digest("hex")
 
 /** Of the bugs that both checkouts have, those whose ids have the lowest hashes. */

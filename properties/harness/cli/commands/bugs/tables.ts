@@ -1,4 +1,4 @@
-/** The three tables of a track record such as docs/bugs-found.md: planted bugs, Sieve's classes and regressions. */
+/** The three tables of a record such as traces/bugs/README.md: planted bugs, Sieve's classes and regressions. */
 import { basename, dirname, relative, resolve, sep } from "node:path"
 import { editFile } from "#properties/harness/cli/commands/edit-file.ts"
 import { regressions } from "#properties/harness/cli/commands/regressions.ts"
