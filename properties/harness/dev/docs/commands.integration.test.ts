@@ -51,7 +51,7 @@ const firstMissing = (expected: ReadonlyArray<string>, output: string) => {
 }
 
 const blocksOf = (page: string) => marked.lexer(readFileSync(packageFile(page), "utf8"))
-  .filter(({ lang, type }) => type === "code" && lang !== "mermaid")
+  .filter(({ lang, type }) => type === "code" && lang !== "text")
 
 /** The copy of the checkout shares its node_modules, so `npm ci` is done. */
 const installations = new Set([`${checkout}: npm ci`])

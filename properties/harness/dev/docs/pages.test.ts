@@ -96,13 +96,19 @@ describe("the manual", () => {
     expect(Object.values(kinds).map(({ kind }) => kind).filter((kind) => !page.includes(kind))).toEqual([])
   })
   it("shows the README's statechart as it is", () => {
-    expect(read("README.md")).toContain(mermaid(charts["container-runtime.image"]))
+    const transitions = mermaid(charts["container-runtime.image"]).matchAll(/(\w+) --> (\w+): (.+)/g)
+    const [{ text }] = tokens(read("README.md"), "code").filter(({ lang }) => lang === "text")
+    expect(text.replace(/ +/g, " ").split("\n"))
+      .toEqual(Array.from(transitions, ([, from, to, event]) => `${from} --${event}--> ${to}`))
+  })
+  it("has no Mermaid diagram, which the site would show as source text", () => {
+    expect(["README.md", ...manual].filter((page) => read(page).includes("```mermaid"))).toEqual([])
   })
   it.each([
     ["examples/vitest/cluster.test.ts", "library"], ["examples/scope/scope.ts", "library"],
     ["examples/scenario/lost-node.scenario.yaml", "scenarios"], ["examples/scenario/scenario.test.ts", "library"],
     ["examples/vitest/own-inputs.test.ts", "library"], ["examples/vitest/effect.test.ts", "effect"],
-    ["examples/scope/lock.ts", "model-checking"], ["examples/own-trace.ndjson", "own-implementation"]
+    ["examples/own-trace.ndjson", "own-implementation"]
   ])("shows %s as it is", (file, page) => {
     expect(read(`docs/${page}.md`)).toContain(read(file))
   })

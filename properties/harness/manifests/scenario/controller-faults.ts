@@ -1,4 +1,4 @@
-/** The faults that are aimed at a real controller, as a scenario lists them. See docs/controllers.md. */
+/** The faults that are aimed at a real controller, as a scenario lists them. See docs/controller-checks.md. */
 import { Schema } from "effect"
 
 const optional = Schema.optionalKey
