@@ -46,7 +46,7 @@ export const manifestsFlags = {
   ),
   from: list("The old version, from which to upgrade: as for -f, or a git revision of the same paths"),
   failOn: defaulted(choice("With --from: fail on all findings, or only on those that are new", ["all", "new"]), "all"),
-  varyValues: toggle("Check the chart under generated values instead; --runs counts them (default: 300)"),
+  varyValues: toggle("Check the chart under generated values instead: 300 of them, or --runs"),
   strict,
   confirm,
   selfCheck: toggle("With --confirm, play each run on Kubernetes twice, and compare the events byte for byte"),

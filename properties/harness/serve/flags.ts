@@ -22,7 +22,7 @@ export const serveFlags = {
   ...sessionFlags,
   cluster: text("A cluster description, or the output of `kubectl get nodes -o yaml` (default: 3 nodes in 3 zones)"),
   without: text(
-    "Leave out this component, and check the client in its place: scheduler, controller-manager or a controller"
+    "Check the client in the place of this component: scheduler, controller-manager, or a list of controllers"
   ),
   filename: filename("Manifests to create at the start, or a snapshot of a cluster to start from"),
   host: defaulted(text("Address to listen on"), "127.0.0.1"),
