@@ -149,8 +149,9 @@ const wakeUps = obstaclesOfVolumes.flatMap((obstacle) => wokenBy(obstacle, withB
 
 /** The change of any volume, or the deletion of any pod with one, would hide that these wake-ups are missing. */
 const isolated = (situation: Situation): Situation => {
-  const { resource } = situation.when!.at(-1)!.request
-  return { ...situation, isAlone: ["csinodes", "storageclasses", "nodes"].includes(resource) }
+  const { resource, verb } = situation.when!.at(-1)!.request
+  const changesVolume = resource === "persistentvolumes" && verb === "patch"
+  return { ...situation, isAlone: changesVolume || ["csinodes", "storageclasses", "nodes"].includes(resource) }
 }
 
 /** The pod comes when the scheduler's view must have the deletion. */
