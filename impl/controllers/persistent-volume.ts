@@ -37,7 +37,8 @@ const formerClaims = (view: Informers["Service"], { metadata }: PersistentVolume
 const claims = make<"persistentvolumeclaims">("persistentvolume-binder-controller", {
   queue: "claims", of: "persistentvolumeclaims", workers, parts: {},
   also: {
-    persistentvolumes: (volume, view, change) => volume.spec.claimRef !== undefined ? claimOf(volume)
+    persistentvolumes: (volume, view, change, before) => volume.spec.claimRef !== undefined
+      ? [...new Set([...claimOf(volume), ...claimOf(before ?? volume)])]
       : change === "deleted" ? [] : [...unboundClaims(view), ...formerClaims(view, volume)],
     storageclasses: (_class, view) => unboundClaims(view)
   },
