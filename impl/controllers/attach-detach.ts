@@ -32,7 +32,7 @@ import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
 import type { Driver } from "#model/objects/stored/storage.ts"
 import type { VolumeAttachment } from "#model/objects/volume-attachment.ts"
 import {
-  attachmentNameOf, claimsOf, isForOneNode, outOfService, uniqueNameOf
+  attachmentNameOf, claimsOf, isForeignClaim, isForOneNode, outOfService, uniqueNameOf
 } from "#model/objects/volume-constants.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 
@@ -83,13 +83,18 @@ const desiredNodesOf = ({ metadata: { name }, spec: { claimRef } }: PersistentVo
 }
 
 /**
- * A volume is attached only to a Node that exists, and only once its claim is Bound (ProcessPodVolumes).
+ * A volume is attached only to a Node that exists, and only once its claim is Bound (ProcessPodVolumes). The claim of
+ * an ephemeral volume must belong to its pod (createInTreeVolumeSpec).
  * Deviates: The attach-detach controller manages every Node, with or without the `controller-managed-attach-detach`
  * annotation.
  */
-const mayAttach = ({ spec: { claimRef } }: PersistentVolume, node: string, view: Informers["Service"]): boolean =>
-  view.of("nodes").get(node) !== undefined
-    && view.of("persistentvolumeclaims").get(`${claimRef?.namespace}/${claimRef?.name}`)?.status.phase === "Bound"
+const mayAttach = ({ spec: { claimRef } }: PersistentVolume, node: string, view: Informers["Service"]): boolean => {
+  const key = `${claimRef?.namespace}/${claimRef?.name}`
+  const claim = view.of("persistentvolumeclaims").get(key)
+  if (view.of("nodes").get(node) === undefined || claim?.status.phase !== "Bound") return false
+  return view.of("pods").index("claim", claimsOf)(key)
+    .some((pod) => pod.spec.nodeName === node && !isTerminated(pod) && !isForeignClaim(pod, claim))
+}
 
 const isInUse = (node: Node, name: string): boolean => node.status.volumesInUse?.includes(name) === true
 

@@ -89,7 +89,8 @@ const chart = decisionChart<View, Write>({
   view: {
     volume: "The cached volume.",
     isAttachRequired: "False if the cached CSIDriver of the volume has attachRequired: false. Otherwise absent.",
-    isBound: "True if the cached claim with the name and uid of its claimRef is Bound, and names the volume.",
+    isBound: `True if the cached claim with the name and uid of its claimRef is Bound, and names the volume. It is false
+      if a pod that counts for usedOn has an ephemeral volume of that claim's name, and is not the claim's controller.`,
     usedOn: `The nodeName of each cached pod that uses a claim with the name of its claimRef. A pod no longer counts
       once it is Succeeded or Failed, or has a deletionTimestamp and no running container in its status.`,
     attachments: `For each VolumeAttachment of the volume, with those that the controller has just created: its node,

@@ -8,7 +8,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { VolumeAttachment } from "#model/objects/volume-attachment.ts"
-import { claimsOf, uniqueNameOf } from "#model/objects/volume-constants.ts"
+import { claimsOf, isForeignClaim, uniqueNameOf } from "#model/objects/volume-constants.ts"
 import { beginsDeletion, writersAndFaults } from "#properties/controller/decisions.ts"
 import type { History } from "#properties/framework/history.ts"
 import { slow } from "#properties/framework/history/bounds.ts"
@@ -74,7 +74,8 @@ const viewOf = (caches: Stored, volume: PersistentVolume, origin: Origin<Write>)
   }
   const isOwn = claim?.metadata.uid === claimRef?.uid && claim?.spec.volumeName === volume.metadata.name
   const listedOn = nodes.map(({ metadata }) => metadata.name).filter(isListed)
-  const view = { volume, isBound: isOwn && claim?.status.phase === "Bound", usedOn, attachments, nodes, listedOn }
+  const isBound = isOwn && claim?.status.phase === "Bound" && !users.some((pod) => isForeignClaim(pod, claim))
+  const view = { volume, isBound, usedOn, attachments, nodes, listedOn }
   return skipsAttachment(caches, volume) ? { ...view, isAttachRequired: false } : view
 }
 
