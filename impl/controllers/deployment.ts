@@ -137,7 +137,7 @@ class Rollout {
         yield* this.#put(isUpToDate ? status : withCondition(status,
           progressingCondition("True", "FoundNewReplicaSet", `Found new replica set "${found.metadata.name}"`,
             wall_ms)),
-        `${revisionOf(current)}`)
+        current.metadata.annotations?.[revisionAnnotation])
       }
       return { current, old }
     })

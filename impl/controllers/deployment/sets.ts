@@ -28,13 +28,15 @@ const hashLabel = "pod-template-hash"
 
 type Annotations = Readonly<Record<string, string>>
 const annotationsOf = ({ metadata: { annotations = {} } }: Deployment | ReplicaSet): Annotations => annotations
+const int32_max = 2 ** 31 - 1
 const numberIn = (set: ReplicaSet, annotation: string): number | undefined => {
   const text = annotationsOf(set)[annotation]
-  return text !== undefined && /^\d+$/.test(text) ? Number(text) : undefined
+  return text !== undefined && /^\d+$/.test(text) && Number(text) <= int32_max ? Number(text) : undefined
 }
-/** A revision has 64 bits. */
-const parseRevision = (text = ""): bigint => /^\d{1,19}$/.test(text) ? BigInt(text) : 0n
-export const revisionOf = (set: ReplicaSet): bigint => parseRevision(annotationsOf(set)[revisionAnnotation])
+/** A revision has 64 bits. An empty one is 0. */
+const parseRevision = (text = ""): bigint | undefined =>
+  /^([+-]?\d+)?$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text) ? BigInt(text) : undefined
+export const revisionOf = (set: ReplicaSet): bigint => parseRevision(annotationsOf(set)[revisionAnnotation]) ?? 0n
 export const desiredOf = (set: ReplicaSet): number | undefined => numberIn(set, desiredAnnotation)
 export const maxReplicasOf = (set: ReplicaSet): number | undefined => numberIn(set, maxAnnotation)
 
@@ -70,11 +72,16 @@ const annotationsFor = (deployment: Deployment, before: Annotations, revision: b
   const copied = Object.entries(annotationsOf(deployment)).filter(([name]) => !uncopiedAnnotations.includes(name))
   const old = before[revisionAnnotation]
   const merged = { ...before, ...Object.fromEntries(copied) }
-  if (parseRevision(old) >= revision) return merged
-  const history = [...(before[historyAnnotation] ?? "").split(","), old ?? ""].filter((one) => one !== "")
+  const number = parseRevision(old)
+  if (number === undefined) return before
+  if (number >= revision) return merged
+  const revised = { ...merged, [revisionAnnotation]: `${revision}` }
+  if (old === undefined) return revised
+  const history = (before[historyAnnotation] ?? "").split(",")
+  if (history[0] === "") return { ...revised, [historyAnnotation]: old }
+  history.push(old)
   while (history.join(",").length > limits.revisionHistory_max) history.shift()
-  const historyEntry = history.length === 0 ? {} : { [historyAnnotation]: history.join(",") }
-  return { ...merged, [revisionAnnotation]: `${revision}`, ...historyEntry }
+  return history.length === 0 ? revised : { ...revised, [historyAnnotation]: history.join(",") }
 }
 
 /** Returns the new ReplicaSet with current annotations and minReadySeconds; the same object if nothing changes. */

@@ -25,11 +25,19 @@ export const surgeOf = (deployment: Deployment): number => {
 
 export const annotationOf = ({ metadata }: ReplicaSet, name: string): number | undefined => {
   const text = metadata.annotations?.[prefix + name] ?? ""
-  return /^\d+$/.test(text) ? Number(text) : undefined
+  return /^\d+$/.test(text) && Number(text) < 2 ** 31 ? Number(text) : undefined
 }
 
-export const revisionOf = ({ metadata }: Deployment | ReplicaSet): bigint =>
-  BigInt(metadata.annotations?.[`${prefix}revision`]?.match(/^\d{1,19}$/)?.[0] ?? 0)
+export const revisionTextOf = ({ metadata }: Deployment | ReplicaSet): string =>
+  metadata.annotations?.[`${prefix}revision`] ?? ""
+
+const isInt64 = (text: string): boolean =>
+  /^[+-]?\d+$/.test(text) && -(2n ** 63n) <= BigInt(text) && BigInt(text) < 2n ** 63n
+
+export const revisionOf = (object: Deployment | ReplicaSet): bigint => {
+  const text = revisionTextOf(object)
+  return isInt64(text) ? BigInt(text) : 0n
+}
 
 const age = ({ metadata }: ReplicaSet): string => `${metadata.creationTimestamp} ${metadata.name}`
 export const byAge = (a: ReplicaSet, b: ReplicaSet): number => (age(a) < age(b) ? -1 : 1)
@@ -66,19 +74,27 @@ const uncopied: ReadonlySet<string> = new Set([
   ...["revision", "revision-history", "desired-replicas", "max-replicas"].map((name) => prefix + name)
 ])
 
+/** The revision history after the ReplicaSet gets a new revision. Undefined if it stays as it is. */
+const nextHistoryOf = ({ metadata: { annotations = {} } }: ReplicaSet): string | undefined => {
+  const revision = annotations[`${prefix}revision`]
+  const earlier = (annotations[`${prefix}revision-history`] ?? "").split(",")
+  if (revision === undefined || earlier[0] === "") return revision
+  const entries = [...earlier, revision]
+  return entries.map((_, first) => entries.slice(first).join()).find(({ length }) => length <= revisionHistory_max)
+}
+
 /** The annotations that the new ReplicaSet must have beside its others. `set` is undefined before its creation. */
 export const rolloutAnnotations = (deployment: Deployment, sets: Sets, set?: ReplicaSet): Annotations => {
+  // SetNewReplicaSetAnnotations reports no change for a revision that is no number.
+  if (set !== undefined && revisionTextOf(set) !== "" && !isInt64(revisionTextOf(set))) return {}
   const copied = Object.entries(deployment.metadata.annotations ?? {}).filter(([name]) => !uncopied.has(name))
   const revisions = oldSetsOf(deployment, sets).map(revisionOf)
   const revision = 1n + revisions.reduce((highest, other) => (other > highest ? other : highest), 0n)
   if (set !== undefined && revisionOf(set) >= revision) return Object.fromEntries(copied)
-  const history = ["revision-history", "revision"]
-    .flatMap((name) => set?.metadata.annotations?.[prefix + name]?.split(",") ?? [])
-    .filter((entry) => entry !== "")
-  while (history.join().length > revisionHistory_max) history.shift()
+  const history = set && nextHistoryOf(set)
   return {
     ...Object.fromEntries(copied),
     [`${prefix}revision`]: `${revision}`,
-    ...(history.length > 0 && { [`${prefix}revision-history`]: history.join() })
+    ...(history !== undefined && { [`${prefix}revision-history`]: history })
   }
 }

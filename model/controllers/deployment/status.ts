@@ -6,7 +6,7 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { maxUnavailableOf } from "#model/controllers/deployment.ts"
-import { newSetOf, oldSetsOf, prefix, revisionOf, sum } from "#model/controllers/deployment/sets.ts"
+import { newSetOf, oldSetsOf, prefix, revisionTextOf, sum } from "#model/controllers/deployment/sets.ts"
 import { isOnlyScaled } from "#model/controllers/deployment/sizes.ts"
 import type { StatusWrite, View } from "#model/controllers/deployment/view.ts"
 import type { Alternatives } from "#model/decision-chart.ts"
@@ -212,7 +212,7 @@ const newSet: Rule<View, StatusWrite> = {
     requires: "the Deployment gets the new ReplicaSet's revision annotation, and keeps its other annotations",
     holds: ({ deployment, sets }, { after, before }) => {
       const current = newSetOf(deployment, sets)
-      const revision = current && { [`${prefix}revision`]: `${revisionOf(current)}` }
+      const revision = current && { [`${prefix}revision`]: revisionTextOf(current) }
       return (
         revision !== undefined && equal(after.metadata.annotations, { ...before.metadata.annotations, ...revision })
       )

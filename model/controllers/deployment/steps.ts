@@ -9,7 +9,7 @@ import {
   hashLabel,
   newSetOf,
   prefix,
-  revisionOf,
+  revisionTextOf,
   rolloutAnnotations,
   sizeAnnotations
 } from "#model/controllers/deployment/sets.ts"
@@ -64,7 +64,7 @@ function* statuses(view: View, current: ReplicaSet | undefined): Generator<Deplo
   const conditions = nextConditions(view, time, false).map((condition) => ({ ...condition, message }))
   yield patched(deployment, { status: { ...countsOf(view), conditions } })
   if (current === undefined) return
-  const annotations = { ...deployment.metadata.annotations, [`${prefix}revision`]: `${revisionOf(current)}` }
+  const annotations = { ...deployment.metadata.annotations, [`${prefix}revision`]: revisionTextOf(current) }
   const { conditions: before = [] } = deployment.status
   const times = { lastUpdateTime: time, lastTransitionTime: time }
   const found = { type: "Progressing", status: "True", reason: "FoundNewReplicaSet", ...times }
