@@ -86,8 +86,10 @@ export const ownedHandlers = <O extends ApiObject>(context: HandlerContext<O>): 
       if (before.metadata.uid !== owned.metadata.uid) {
         deleted(before)
         added(owned)
-      } else if (context.expects && owned.metadata.deletionTimestamp !== undefined) deleted(owned)
-      else changed(before, owned)
+      } else if (context.expects && owned.metadata.deletionTimestamp !== undefined) {
+        deleted(owned)
+        if (!equal(before.metadata.labels, owned.metadata.labels)) deleted(before)
+      } else changed(before, owned)
     },
     deleted
   }
