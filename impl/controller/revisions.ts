@@ -1,14 +1,13 @@
 /**
  * controller/revisions: the ControllerRevisions of a StatefulSet or a DaemonSet, one for each of its templates.
  * Source: pkg/controller/history/controller_history.go, daemon/update.go constructHistory, v1.36.
- * Deviates: The hash of a revision is computed over JSON, so its name differs from that in a real cluster. A DaemonSet
- * does not release a revision whose labels no longer match.
+ * Deviates: The hash of a revision is computed over JSON, so its name differs from that in a real cluster.
  * Deviates: A StatefulSet or DaemonSet syncs after every change of one of its revisions. In Kubernetes a StatefulSet
  * waits for another event.
- * Deviates: A StatefulSet reuses only a revision that equals its template. Kubernetes also reuses the latest revision
- * if applying it changes nothing (`StatefulSetSemanticRevisionComparison`).
+ * Deviates: A StatefulSet takes the data of a revision for a whole template. Kubernetes applies it as a patch, and so
+ * also reuses a latest revision that has only a part of the template.
  */
-import { Effect } from "effect"
+import { Effect, Result } from "effect"
 import type { Client } from "#impl/client.ts"
 import type { ApiError } from "#impl/client/errors.ts"
 import { controllerOf, isSelected, ownerReference } from "#impl/controller/references.ts"
@@ -18,6 +17,7 @@ import { keyOf, type Objects } from "#model/kinds.ts"
 import type { ControllerRevision } from "#model/objects/controller-revision.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { PodTemplate } from "#model/objects/pod.ts"
+import { defaultTemplate } from "#model/objects/pod/template.ts"
 
 type Owner = "statefulsets" | "daemonsets"
 type View = Informers["Service"]
@@ -42,11 +42,14 @@ const withSortedKeys = (value: unknown): unknown => {
 /** The keys of the owners that a revision's event concerns. A terminating owner would only recreate the revision. */
 export const ownersOfRevision = (of: Owner) => (revision: ControllerRevision, view: View): ReadonlyArray<string> =>
   [...view.of(of).values()].filter(({ metadata, spec }) => metadata.namespace === revision.metadata.namespace
-    && metadata.deletionTimestamp === undefined && isSelected(spec.selector, revision)).map(keyOf)
+    && metadata.deletionTimestamp === undefined
+    && (isSelected(spec.selector, revision) || controllerOf(revision)?.uid === metadata.uid)).map(keyOf)
 
 export class Revisions<R extends Owner> {
   /** In ascending order. */
   all: ReadonlyArray<ControllerRevision>
+  /** The owner's revisions that it no longer selects. Only a DaemonSet releases them. */
+  readonly #unselected: ReadonlyArray<ControllerRevision>
   readonly #sync: Sync<R>
   readonly #client: Client["Service"]
   readonly #owner: Objects[Owner]
@@ -56,14 +59,26 @@ export class Revisions<R extends Owner> {
     this.#client = client
     this.#owner = sync.object
     const { metadata: { namespace, uid }, spec: { selector } } = this.#owner
-    this.all = view.of(resource).index("namespace", ({ metadata }) => [metadata.namespace])(namespace)
+    const inNamespace = view.of(resource).index("namespace", ({ metadata }) => [metadata.namespace])(namespace)
+    this.#unselected = sync.resource === "statefulsets" ? []
+      : inNamespace.filter((one) => controllerOf(one)?.uid === uid && !isSelected(selector, one))
+    this.all = inNamespace
       .filter((one) => (controllerOf(one)?.uid ?? uid) === uid && isSelected(selector, one))
       .sort((a, b) => a.revision - b.revision || (a.metadata.name < b.metadata.name ? -1 : 1))
   }
 
   /** The newest revision of the owner's template. */
   get matching(): ControllerRevision | undefined {
-    return this.all.findLast((one) => this.matches(one))
+    return this.all.findLast((one) => this.matches(one)) ?? this.#latestWithDefaults
+  }
+  /** Source: statefulset/stateful_set_control.go setMatchesLatestExistingRevision, v1.36. */
+  get #latestWithDefaults(): ControllerRevision | undefined {
+    const latest = this.all.at(-1)
+    const template = latest && templateIn(latest)
+    if (this.#sync.resource !== "statefulsets" || template === undefined) return undefined
+    // The API server does not validate the data of a revision.
+    const defaulted = Result.try(() => defaultTemplate(template))
+    return Result.isSuccess(defaulted) && equal(defaulted.success, this.#owner.spec.template) ? latest : undefined
   }
   matches(revision: ControllerRevision): boolean {
     return equal(templateIn(revision), this.#owner.spec.template)
@@ -75,9 +90,10 @@ export class Revisions<R extends Owner> {
   /** Call it before the sync records its plan. */
   get adoptOrphans(): Effect.Effect<void, ApiError | MayNotAdopt> {
     const orphans = this.all.filter((one) => controllerOf(one) === undefined)
-    if (orphans.length === 0 || this.#owner.metadata.deletionTimestamp !== undefined) return Effect.void
+    const isClaimed = orphans.length + this.#unselected.length === 0
+    if (isClaimed || this.#owner.metadata.deletionTimestamp !== undefined) return Effect.void
     this.#sync.begin()
-    return Effect.map(this.#sync.claim([], orphans, resource), (adopted) => {
+    return Effect.map(this.#sync.claim(this.#unselected, orphans, resource), (adopted) => {
       this.all = this.all.map((one) =>
         adopted.find(({ metadata }) => metadata.uid === one.metadata.uid) as ControllerRevision | undefined ?? one)
     })

@@ -1,10 +1,12 @@
 /** The revisions of StatefulSets and DaemonSets. Source: truncateHistory, cleanupHistory, constructHistory, v1.36. */
+import { Result } from "effect"
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf, isSelected } from "#model/controller.ts"
 import { kinds } from "#model/kinds.ts"
 import type { ControllerRevision } from "#model/objects/controller-revision.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { PodTemplate } from "#model/objects/pod.ts"
+import { defaultTemplate } from "#model/objects/pod/template.ts"
 import type { ObservedObjects } from "#model/observed.ts"
 import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { namespaceTerminating } from "#properties/controller/dependents.ts"
@@ -34,15 +36,22 @@ const isPartOf = (part: unknown, whole: unknown): boolean => {
   return Object.entries(part).every(([key, value]) => isPartOf(value, (whole as Record<string, unknown>)[key]))
 }
 
+/** The data of a revision is not validated, so it may be no template. */
+const hasTemplateWithDefaults = (revision: ControllerRevision, template: PodTemplate): boolean => {
+  const defaulted = Result.try(() => defaultTemplate(patchOf(revision) as PodTemplate))
+  return Result.isSuccess(defaulted) && equal(defaulted.success, template)
+}
+
 /**
  * A StatefulSet also uses a revision that leaves its template unchanged when it is applied as a patch.
  * Source: statefulset/stateful_set_control.go setMatchesLatestExistingRevision, v1.36.
  * Deviates: To decide whether a revision that a user wrote has a StatefulSet's template, the properties merge every
- * list, and apply no defaults.
+ * list, and apply defaults only to a whole template.
  */
 const standsFor = (revision: ControllerRevision, owner: ObservedObjects["statefulsets" | "daemonsets"]): boolean =>
   hasTemplate(revision, owner.spec.template)
-  || (owner.kind === "StatefulSet" && isPartOf(patchOf(revision), owner.spec.template))
+  || (owner.kind === "StatefulSet"
+    && (isPartOf(patchOf(revision), owner.spec.template) || hasTemplateWithDefaults(revision, owner.spec.template)))
 
 /**
  * The revisions with the owner's template that it can ever have used, including deleted ones. If the name of a new
