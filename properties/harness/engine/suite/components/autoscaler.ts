@@ -8,11 +8,21 @@ import {
   labelled,
   named,
   podSpecWith,
-  remove
+  remove,
+  type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import { caseId, type Situation, type Suite } from "#properties/harness/engine/suite/case.ts"
-import { change, controllerManager, counted, own, renamed } from "#properties/harness/engine/suite/objects.ts"
-import { type Counts, throughout } from "#properties/harness/engine/suite/outcomes.ts"
+import {
+  change,
+  controllerManager,
+  counted,
+  gated,
+  manual,
+  own,
+  patchStatus,
+  renamed
+} from "#properties/harness/engine/suite/objects.ts"
+import { type Counts, firstBetween, throughout } from "#properties/harness/engine/suite/outcomes.ts"
 import {
   addedAndReplaced,
   allChangesOf,
@@ -21,14 +31,20 @@ import {
   replaced,
   type WatchedObject
 } from "#properties/harness/engine/suite/watched-objects.ts"
-import { relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
-import { createWorkload, webPod } from "#properties/harness/engine/suite/components/shared/workloads.ts"
+import { heldWatch, relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
+import {
+  createWorkload,
+  failing,
+  quotaOf,
+  webPod
+} from "#properties/harness/engine/suite/components/shared/workloads.ts"
 
 const autoscalers = "horizontalpodautoscalers"
 const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" }
 const autoscaler = (spec: Fields): SessionStep =>
   create(autoscalers, named("web", { spec: { scaleTargetRef, ...spec } }))
-const requesting = podSpecWith({}, container({ resources: { requests: { cpu: "100m" } } }))
+const requests = (cpu: string): Fields => ({ resources: { requests: { cpu } } })
+const requesting = podSpecWith({}, container(requests("100m")))
 const target = createWorkload("deployments", { replicas: 2 }, requesting)
 const scaledTo = (replicas: number): Counts => counted("deployments", 1, { spec: { replicas } })
 
@@ -54,10 +70,15 @@ const version = {
   subresources: { scale: { specReplicasPath: ".spec.replicas", statusReplicasPath: ".status.replicas" } }
 }
 const widgets = { group, scope: "Namespaced", names: { plural: own("widgets"), kind: "Widget" }, versions: [version] }
+const widgetResource = `${widgets.names.plural}.${group}`
+const ofWidget = autoscaler({
+  scaleTargetRef: { apiVersion: `${group}/v1`, kind: "Widget", name: "web" },
+  maxReplicas: 2
+})
 const definition: WatchedObject = {
   says: "The CRD of an HPA's missing target",
-  given: [autoscaler({ scaleTargetRef: { apiVersion: `${group}/v1`, kind: "Widget", name: "web" }, maxReplicas: 2 })],
-  creation: create("customresourcedefinitions", named(`${widgets.names.plural}.${group}`, { spec: widgets })),
+  given: [ofWidget],
+  creation: create("customresourcedefinitions", named(widgetResource, { spec: widgets })),
   hasFinalizer: true,
   lasts_ms: 20_000
 }
@@ -72,6 +93,7 @@ const byAverage = (name: string, averageValue: string): Fields => ({
   type: "Resource",
   resource: { name, target: { type: "AverageValue", averageValue } }
 })
+const byUsage = byAverage("cpu", "50m")
 const ofContainer = (name: string): Fields => ({
   type: "ContainerResource",
   containerResource: { ...halfUsed, container: name }
@@ -89,16 +111,18 @@ interface Scaling {
   readonly via?: number
   readonly also?: Counts
   readonly podSpec?: Fields
+  /** The steps before the creation of the Deployment. */
+  readonly others?: Steps
 }
 
 /** The HPA comes when the pods have metrics. Source: pkg/controller/podautoscaler, v1.36. */
 const scales = (
   name: string,
   spec: Fields,
-  { also = [], cpu_m, from = 2, podSpec = requesting, to, via = to }: Scaling
+  { also = [], cpu_m, from = 2, others = [], podSpec = requesting, to, via = to }: Scaling
 ): Situation => ({
   name,
-  given: [createWorkload("deployments", { replicas: from }, podSpec)],
+  given: [...others, createWorkload("deployments", { replicas: from }, podSpec)],
   operations: [
     { type: "load.set", at_ms: -20_000, namespace: caseId, kind: "Deployment", name: "web", cpu_m, memory_mib: 500 }
   ],
@@ -108,6 +132,15 @@ const scales = (
 })
 
 const withPodLevel = { ...requesting, resources: { requests: { cpu: "200m" } } }
+
+const withSidecar = {
+  ...requesting,
+  initContainers: [
+    container({ name: "init", ...requests("500m") }, { kind: "job", run_ms: 100, exitCode: 0 }),
+    container({ name: "sidecar", restartPolicy: "Always", ...requests("100m") }, { kind: "server", ports: [9090] })
+  ]
+}
+const unmeasured = { cpu_m: 190, to: 2, also: inactive("FailedGetResourceMetric") }
 
 const metrics: ReadonlyArray<Situation> = [
   scales("The utilization is that of the pod-level request", {}, { cpu_m: 290, to: 3, podSpec: withPodLevel }),
@@ -153,11 +186,61 @@ const metrics: ReadonlyArray<Situation> = [
     operations: [{ type: "load.set", at_ms: 30_000, namespace: caseId, kind: "Deployment", name: "web", cpu_m: 400 }],
     lasts_ms: 40_000,
     ends: [...scaledTo(2), ...counted(autoscalers, 2, { status: { conditions: [{ reason: "AmbiguousSelector" }] } })]
+  },
+  scales(
+    "The request of a sidecar counts, and that of another init container does not",
+    {},
+    { cpu_m: 290, to: 3, podSpec: withSidecar }
+  ),
+  scales(
+    "A request of 0 gives no utilization",
+    {},
+    { ...unmeasured, podSpec: podSpecWith({}, container(requests("0"))) }
+  ),
+  scales(
+    "A pod-level request of memory alone gives no CPU utilization",
+    {},
+    { ...unmeasured, podSpec: podSpecWith({ resources: { requests: { memory: "1Gi" } } }) }
+  ),
+  scales(
+    "A resource without a usage gives no average",
+    { metrics: [byAverage("ephemeral-storage", "1Mi")] },
+    unmeasured
+  ),
+  scales(
+    "A pod that lacks the container gives no utilization of it",
+    { metrics: [ofContainer("main")] },
+    {
+      cpu_m: 190,
+      to: 2,
+      others: [webPod("other", podSpecWith({}, container({ name: "other" })))],
+      also: inactive("FailedGetContainerResourceMetric")
+    }
+  ),
+  scales(
+    "A high average value scales up again while the new pods have no metrics",
+    { metrics: [byUsage] },
+    { cpu_m: 600, to: 6 }
+  ),
+  {
+    name: "The scale of a custom resource lacks a selector",
+    given: [
+      definition.creation,
+      after(
+        4_000,
+        create(widgetResource, named("web", { apiVersion: `${group}/v1`, kind: "Widget", spec: { replicas: 1 } }))
+      )
+    ],
+    when: [after(40_000, ofWidget)],
+    lasts_ms: 40_000,
+    ends: inactive("InvalidSelector")
   }
 ]
 
 const upBy = (scaleUp: Fields): Fields => ({ behavior: { scaleUp } })
 const downBy = (scaleDown: Fields): Fields => ({ behavior: { scaleDown } })
+
+const stepsDown = [policy("Pods", 1), policy("Percent", 50)]
 
 const behavior: ReadonlyArray<Situation> = [
   scales("selectPolicy Min takes the smaller step up", upBy({ policies: twoPolicies, selectPolicy: "Min" }), {
@@ -179,11 +262,119 @@ const behavior: ReadonlyArray<Situation> = [
     from: 5,
     via: 2,
     to: 1
-  })
+  }),
+  scales(
+    "selectPolicy Min takes the smaller step down",
+    downBy({ ...atOnce, policies: stepsDown, selectPolicy: "Min" }),
+    { cpu_m: 10, from: 4, via: 3, to: 1 }
+  ),
+  scales(
+    "selectPolicy Max takes the larger step down",
+    downBy({ ...atOnce, policies: stepsDown, selectPolicy: "Max" }),
+    { cpu_m: 10, from: 4, via: 2, to: 1 }
+  ),
+  scales("selectPolicy Disabled prevents a scale-down", downBy({ ...atOnce, selectPolicy: "Disabled" }), {
+    cpu_m: 10,
+    to: 2
+  }),
+  scales("A larger tolerance prevents a scale-down", downBy({ ...atOnce, tolerance: "0.5" }), {
+    cpu_m: 120,
+    from: 4,
+    to: 4
+  }),
+  scales(
+    "A step up to minReplicas that exceeds the policy is not taken back",
+    { minReplicas: 4, ...upBy({ policies: [policy("Pods", 1)] }) },
+    { cpu_m: 290, via: 4, to: 6 }
+  ),
+  scales(
+    "A step down to maxReplicas that exceeds the policy is not taken back",
+    { maxReplicas: 3, ...downBy({ ...atOnce, policies: [policy("Pods", 1)] }) },
+    { cpu_m: 10, from: 6, via: 3, to: 1 }
+  ),
+  {
+    ...scales("Without a behavior, a scale-down waits for five minutes", {}, { cpu_m: 10, to: 1 }),
+    timeline: firstBetween(295_000, 350_000, scaledTo(1))
+  }
 ]
+
+const pending = webPod("other", manual(requesting))
+
+/** With 120m, two pods call for a third one, unless a further pod counts as idle. */
+const furtherPods: ReadonlyArray<Situation> = Object.entries({
+  "a utilization": byCpu,
+  "an average value": byUsage
+}).flatMap(([says, metric]) => {
+  const spec = { metrics: [metric], ...downBy(atOnce) }
+  const failed = [pending, patchStatus("pods", "other", { phase: "Failed" })]
+  return [
+    scales(`With ${says}, a pending pod prevents a small scale-up`, spec, { cpu_m: 120, to: 2, others: [pending] }),
+    scales(`With ${says}, a pending pod allows a large scale-up`, spec, { cpu_m: 190, to: 4, others: [pending] }),
+    scales(`With ${says}, a pod that is not ready prevents a small scale-up`, spec, {
+      cpu_m: 120,
+      to: 2,
+      others: [webPod("other", gated(requesting))]
+    }),
+    scales(`With ${says}, a failed pod prevents no scale-up`, spec, { cpu_m: 120, to: 3, others: failed }),
+    scales(`With ${says} above the target, pods that a quota refuses cause no scale-down`, spec, {
+      cpu_m: 190,
+      from: 6,
+      to: 6,
+      others: [quotaOf({ pods: "3" }), after(2_000, pending)]
+    })
+  ]
+})
 
 const blocked = [...scaledTo(2), ...inactive("FailedGetResourceMetric")]
 const failsToGetScale = withCondition("AbleToScale", "False", "FailedGetScale")
+
+const failedStatus = failing("update", `${autoscalers}/status`)
+const atLeastThree = autoscaler({ minReplicas: 3, maxReplicas: 3 })
+const reporting = (says: string, given: Steps, creation: SessionStep, ends: Counts): Situation => ({
+  name: `The status write that reports ${says} fails once`,
+  given,
+  when: [creation],
+  faults: failedStatus,
+  lasts_ms: 40_000,
+  ends
+})
+
+const failedWrites: ReadonlyArray<Situation> = [
+  reporting("an unknown kind", [], ofWidget, failsToGetScale),
+  reporting("a missing target", [], ranging, failsToGetScale),
+  reporting(
+    "a missing average",
+    [createWorkload("deployments", { replicas: 2 }, manual())],
+    autoscaler({ maxReplicas: 4, metrics: [byUsage] }),
+    blocked
+  ),
+  reporting("a scaling", [target], atLeastThree, [
+    ...scaledTo(3),
+    ...counted(autoscalers, 1, { status: { desiredReplicas: 3 } })
+  ]),
+  {
+    ...reporting("a failed scaling", [target], atLeastThree, scaledTo(3)),
+    faults: [
+      ...failedStatus,
+      ...failing("update", "deployments/scale"),
+      ...failing("get", "deployments/scale").map((fault) => ({ ...fault, nth: 2 }))
+    ]
+  }
+]
+
+const staleCaches: ReadonlyArray<Situation> = [
+  {
+    ...scales("The metrics have pods that the watch does not show yet", {}, { cpu_m: 190, to: 4 }),
+    faults: [heldWatch(controllerManager, "pods", 55_000)]
+  },
+  {
+    ...scales("The watch shows none of the pods that have metrics", {}, { cpu_m: 190, to: 4 }),
+    given: [],
+    when: [after(30_000, target), autoscaler({ maxReplicas: 6, metrics: [byCpu, byUsage] })],
+    faults: [heldWatch(controllerManager, "pods", 55_000)],
+    timeline: []
+  }
+]
 
 export const autoscalerSuite: Suite = {
   component: "horizontal-pod-autoscaler-controller",
@@ -193,11 +384,14 @@ export const autoscalerSuite: Suite = {
   groups: {
     metrics,
     behavior,
+    pods: furtherPods,
+    "failed-writes": failedWrites,
+    "stale-caches": staleCaches,
     watches: [
       {
         name: "An HPA whose minimum exceeds its target's replicas is added",
         given: [target],
-        when: [autoscaler({ minReplicas: 3, maxReplicas: 3 })],
+        when: [atLeastThree],
         writes: [{ verb: "update", resource: "deployments/scale", does: "scales a Deployment" }],
         lasts_ms: 20_000,
         ends: scaledTo(3)

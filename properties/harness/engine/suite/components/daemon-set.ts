@@ -1,9 +1,7 @@
 /** The cases of the DaemonSet controller. Each has two machines of its own, which its DaemonSet selects. */
 import {
   after,
-  create,
   labelled,
-  named,
   nthPod,
   patch,
   podSpecWith,
@@ -29,7 +27,11 @@ import {
   coveredOfPodOwner,
   retiredIds
 } from "#properties/harness/engine/suite/components/shared/covered.ts"
-import { ownedPodsOf } from "#properties/harness/engine/suite/components/shared/pod-owners.ts"
+import {
+  adoptionByNamesake,
+  ownedPodsOf,
+  terminatingAtStart
+} from "#properties/harness/engine/suite/components/shared/pod-owners.ts"
 import {
   findRevisions,
   firstRevision,
@@ -78,6 +80,13 @@ import {
   unlessDefect
 } from "#properties/harness/engine/suite/outcomes.ts"
 import { added, firstOf, replaced, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
+import {
+  failedRevisionWrites,
+  ownRevisions,
+  staleRevisions,
+  terminatingRevision
+} from "#properties/harness/engine/suite/components/daemon-set/revisions.ts"
+import { surges } from "#properties/harness/engine/suite/components/daemon-set/surges.ts"
 
 const given = [set()]
 
@@ -96,7 +105,6 @@ const rolledOut = (count: number): Counts => [
   ...withImage(count, "web:2"),
   ...withStatus({ updatedNumberScheduled: count })
 ]
-const hashLabel = "controller-revision-hash"
 
 const rollouts: ReadonlyArray<Situation> = [
   ...bounds.flatMap(({ maxSurge, maxUnavailable, old, updated }) => {
@@ -154,31 +162,6 @@ const rollouts: ReadonlyArray<Situation> = [
     ends: [...hasPod("legacy"), ...pods(2), ...withStatus({ updatedNumberScheduled: 2 })]
   },
   {
-    name: "A revision that loses its hash gets one again",
-    given,
-    when: [findRevisions, relabel(revisions, firstRevision, { [hashLabel]: null })],
-    ends: [...counted(revisions, 1, { metadata: { labels: { [hashLabel]: {} } } }), ...createdBefore(livePods(2))]
-  },
-  {
-    name: "Of two equal revisions the higher stays, and the pods get its hash",
-    given,
-    when: [
-      findRevisions,
-      create(
-        revisions,
-        named(
-          "twin",
-          { revision: 5, data: "{{revisions.items.0.data}}" },
-          { labels: { app: "web", [hashLabel]: "twin" } }
-        )
-      )
-    ],
-    ends: [
-      ...counted(revisions, 1),
-      ...createdBefore(counted("pods", 2, { metadata: { labels: { [hashLabel]: "twin" } } }))
-    ]
-  },
-  {
     name: "Old pods that are not ready are all replaced at once",
     given: [set({}, neverReady)],
     when: [rollOut()],
@@ -189,12 +172,6 @@ const rollouts: ReadonlyArray<Situation> = [
     given: [set(onDelete), after(8_000, rollOut())],
     when: [webPods, removeNow("pods", nthPod(0))],
     ends: [...withImage(1, "web:1"), ...withImage(1, "web:2"), ...withStatus({ updatedNumberScheduled: 1 })]
-  },
-  {
-    name: "A rollback uses the old revision again",
-    given: [...given, after(8_000, rollOut())],
-    when: [rollOut("web:1")],
-    ends: [...counted(revisions, 2), ...hasRevision(3, "web:1"), ...withImage(2, "web:1")]
   },
   {
     name: "A node gets a NoSchedule taint before a rollout with a surge",
@@ -344,10 +321,13 @@ export const daemonSetSuite: Suite = {
   retired: retiredIds("daemon-set", covered),
   groups: {
     placement: onOwnMachines(placement),
-    rollouts: onOwnMachines(rollouts),
+    rollouts: onOwnMachines([...rollouts, ...surges, ...ownRevisions]),
     pods: onOwnMachines(ownedPodsOf(daemonSets)),
     history: onOwnMachines(historyOf(daemonSets)),
     pairs: onOwnMachines(pairs),
-    watches: onOwnMachines(watches)
+    watches: onOwnMachines(watches),
+    "failed-writes": onOwnMachines(failedRevisionWrites),
+    restarts: onOwnMachines([terminatingAtStart(daemonSets), terminatingRevision]),
+    "stale-caches": onOwnMachines([adoptionByNamesake(daemonSets), ...staleRevisions])
   }
 }

@@ -52,6 +52,11 @@ import {
 } from "#properties/harness/engine/suite/objects.ts"
 import { createdSince } from "#properties/harness/engine/suite/outcomes.ts"
 import { addedAndReplaced, firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
+import {
+  adoptionByNamesake,
+  failedWrites,
+  terminatingAtStart
+} from "#properties/harness/engine/suite/components/deployment/faults.ts"
 
 const scaledWith = (features: string): string => `A Deployment with ${features} is scaled during a rollout`
 
@@ -208,5 +213,14 @@ export const deploymentSuite: Suite = {
   process: controllerManager,
   subject: resource,
   retired: retiredIds("deployment", covered),
-  groups: { rollouts, history, progress, pairs, watches }
+  groups: {
+    rollouts,
+    history,
+    progress,
+    pairs,
+    watches,
+    "failed-writes": failedWrites,
+    restarts: [terminatingAtStart],
+    "stale-caches": [adoptionByNamesake]
+  }
 }

@@ -268,6 +268,14 @@ const failedSecondWrite: Situation = {
   ends: [...complete, ...withStatus({ succeeded: 1 }), ...creations("pods", 0)]
 }
 
+const failedPartialCount: Situation = {
+  name: "The removal of one of three finalizers fails once, and so does the status write that counts the others",
+  given: [job(three)],
+  when: ending(0, 3),
+  faults: [...failingUpdates("pods", 0), ...failedSecondWrite.faults!],
+  ends: [...complete, ...withStatus({ succeeded: 3, failed: 0 }), ...tracked(0), ...creations("pods", 0)]
+}
+
 const covered: ReadonlyArray<Covered> = [
   needlessExpiry("A Job with one pod is deleted"),
   needlessRestart(
@@ -291,6 +299,6 @@ export const jobSuite: Suite = {
     finalizers,
     pairs,
     watches,
-    "failed-writes": [failedSecondWrite]
+    "failed-writes": [failedSecondWrite, failedPartialCount]
   }
 }

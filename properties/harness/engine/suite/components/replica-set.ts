@@ -3,6 +3,7 @@ import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   after,
   container,
+  create,
   type Fields,
   held,
   labelled,
@@ -11,11 +12,16 @@ import {
   patch,
   podSpecWith,
   remove,
-  type Steps
+  type Steps,
+  workload
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import { coveredOfPodOwner, retiredIds } from "#properties/harness/engine/suite/components/shared/covered.ts"
-import { ownedPodsOf } from "#properties/harness/engine/suite/components/shared/pod-owners.ts"
+import {
+  adoptionByNamesake,
+  ownedPodsOf,
+  terminatingAtStart
+} from "#properties/harness/engine/suite/components/shared/pod-owners.ts"
 import { earlyNamesakesOf, lifeOf } from "#properties/harness/engine/suite/components/shared/workload-life.ts"
 import {
   brokenImage,
@@ -41,6 +47,7 @@ import {
   change,
   controllerManager,
   counted,
+  disown,
   exiting,
   gated,
   longName,
@@ -57,6 +64,7 @@ import {
 } from "#properties/harness/engine/suite/objects.ts"
 import {
   type Counts,
+  createdBefore,
   createdSince,
   firstBetween,
   sometime,
@@ -123,9 +131,17 @@ const replicasOf = ({ creationWith, kind, resource }: Kind): ReadonlyArray<Situa
       given: [creationWith({ replicas: 2 })],
       when: [setImage(resource, "web:2")],
       ends: [...withImage(2, "web:1"), ...withStatus({ observedGeneration: 2 })]
+    },
+    {
+      name: "One of two workloads with one selector adopts an orphan, and deletes a pod",
+      given: [creationWith({ replicas: 1 }), renamed("twin", creationWith({ replicas: 1 }))],
+      when: [webPod("orphan", manual())],
+      ends: [...counted("pods", 2), ...createdBefore(livePods(2))]
     }
   ]
 }
+
+const checked = { type: "plimsoll.test/checked", status: "True" }
 
 const statusesOf = ({ creationWith, kind, resource }: Kind): ReadonlyArray<Situation> => {
   const scaleTo = (replicas: number): SessionStep => change(resource, "web", { replicas })
@@ -179,6 +195,17 @@ const statusesOf = ({ creationWith, kind, resource }: Kind): ReadonlyArray<Situa
       when: [scaleTo(0), after(8_000, scaleTo(1))],
       timeline: sometime(creations("pods", 1), { until_ms: 20_000 }),
       ends: createdSince(livePods(1))
+    },
+    {
+      name: "A user's condition stays while ReplicaFailure comes and goes",
+      given: [
+        quotaOf({ pods: "1" }),
+        creationWith({ replicas: 1 }),
+        after(4_000, patchStatus(resource, "web", { conditions: [checked] }))
+      ],
+      when: [scaleTo(2), after(12_000, scaleTo(1))],
+      timeline: sometime(withStatus({ conditions: [checked, { type: "ReplicaFailure" }] })),
+      ends: withStatus({ conditions: { $only: [checked] } })
     }
   ]
 }
@@ -340,11 +367,52 @@ const crowdedNode: Situation = {
   ends: [...hasPod("alone"), ...counted("pods", 2)]
 }
 
+const front = { app: "web", tier: "front" }
+
+/** If the two pods counted twice, their node would be the most crowded one. */
+const overlappingSiblings: Situation = {
+  name: "A scale-down counts a pod once although two ReplicaSets of one controller select it",
+  given: [
+    otherOwner,
+    ...["first", "second", "third"].map((name) => podOn("worker-1", name)),
+    ...["left", "right"].map((name) => webPod(name, podSpecWith({ nodeName: "worker-2" }), { labels: front })),
+    after(1_000, replicaSets.creationWith({ replicas: 5 })),
+    after(
+      8_000,
+      create(
+        "replicasets",
+        workload("twin", { replicas: 0, selector: { matchLabels: front } }, podSpecWith(), { labels: front })
+      )
+    ),
+    ...["web", "twin"].map((name) => patch("replicasets", name, { metadata: controlledByOther }))
+  ],
+  when: [change("replicasets", "web", { replicas: 4 })],
+  ends: [...hasPod("left"), ...hasPod("right"), ...counted("pods", 4)]
+}
+
+const disownedWhileTerminating: Situation = {
+  name: "A terminating pod that loses its owner reference and its labels no longer counts as terminating",
+  given: [
+    replicaSets.creationWith({ replicas: 1 }, { ...slowToStop, terminationGracePeriodSeconds: 40 }),
+    after(8_000, webPods),
+    remove("pods", nthPod(0))
+  ],
+  when: [disown("pods", nthPod(0))],
+  timeline: sometime(counted("replicasets", 1, { status: { terminatingReplicas: 0 } }), { until_ms: 15_000 }),
+  ends: livePods(1)
+}
+
 const pastBurst: Situation = {
-  name: "A ReplicaSet has one pod more than the 500 that a sync creates",
+  name: "A ReplicaSet has one pod more than the 500 that a sync creates or deletes",
   given: [replicaSets.creationWith({ replicas: 501 }, manual())],
+  when: [after(60_000, change("replicasets", "web", { replicas: 0 }))],
   isAlone: true,
-  ends: [...creations("pods", 501), ...counted("replicasets", 1, { status: { replicas: 501 } })]
+  timeline: sometime(counted("replicasets", 1, { status: { replicas: 501 } })),
+  ends: [
+    ...withDeleted(counted("pods", 501)),
+    ...counted("pods", 0),
+    ...counted("replicasets", 1, { status: { replicas: 0 } })
+  ]
 }
 
 export const replicaSetSuite: Suite = {
@@ -352,12 +420,23 @@ export const replicaSetSuite: Suite = {
   prefix: "replica-set",
   process: controllerManager,
   subject: "replicasets",
-  retired: retiredIds("replica-set", coveredOfPodOwner(replicaSets.kind)),
+  retired: retiredIds("replica-set", [
+    ...coveredOfPodOwner(replicaSets.kind),
+    ["A ReplicaSet has one pod more than the 500 that a sync creates", pastBurst.name]
+  ]),
   groups: {
-    replicas: [...replicasOf(replicaSets), ...statusesOf(replicaSets), byExpression, pastBurst],
-    "scale-downs": [...scaleDownsOf(replicaSets), crowdedNode],
+    replicas: [
+      ...replicasOf(replicaSets),
+      ...statusesOf(replicaSets),
+      byExpression,
+      disownedWhileTerminating,
+      pastBurst
+    ],
+    "scale-downs": [...scaleDownsOf(replicaSets), crowdedNode, overlappingSiblings],
     pods: ownedPodsOf(ownerOf(replicaSets)),
-    watches: watchesOf(ownerOf(replicaSets))
+    watches: watchesOf(ownerOf(replicaSets)),
+    restarts: [terminatingAtStart(ownerOf(replicaSets))],
+    "stale-caches": [adoptionByNamesake(ownerOf(replicaSets))]
   }
 }
 
@@ -378,6 +457,8 @@ export const replicationControllerSuite: Suite = {
     replicas: [...replicasOf(controllers), ...statusesOf(controllers)],
     "scale-downs": scaleDownsOf(controllers),
     pods: ownedPodsOf(ownerOf(controllers)),
-    watches: watchesOf(ownerOf(controllers))
+    watches: watchesOf(ownerOf(controllers)),
+    restarts: [terminatingAtStart(ownerOf(controllers))],
+    "stale-caches": [adoptionByNamesake(ownerOf(controllers))]
   }
 }

@@ -10,7 +10,11 @@ import {
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import { coveredOfPodOwner, retiredIds } from "#properties/harness/engine/suite/components/shared/covered.ts"
-import { ownedPodsOf } from "#properties/harness/engine/suite/components/shared/pod-owners.ts"
+import {
+  adoptionByNamesake,
+  ownedPodsOf,
+  terminatingAtStart
+} from "#properties/harness/engine/suite/components/shared/pod-owners.ts"
 import {
   findRevisions,
   firstRevision,
@@ -59,6 +63,8 @@ import {
 import { createdBefore, never, sometime, throughout } from "#properties/harness/engine/suite/outcomes.ts"
 import { relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 import { addedAndReplaced, firstOf } from "#properties/harness/engine/suite/watched-objects.ts"
+import { failedWrites } from "#properties/harness/engine/suite/components/stateful-set/faults.ts"
+import { foreignRevisions } from "#properties/harness/engine/suite/components/stateful-set/revisions.ts"
 
 const statefulSets: Workload = { kind: "StatefulSet", resource, creation: (podSpec, spec) => set(spec, podSpec) }
 
@@ -255,9 +261,12 @@ export const statefulSetSuite: Suite = {
     ordinals,
     pods: ownedPodsOf(statefulSets),
     rollouts,
-    history: historyOf(statefulSets),
+    history: [...historyOf(statefulSets), ...foreignRevisions],
     volumes,
     pairs,
-    watches
+    watches,
+    "failed-writes": failedWrites,
+    restarts: [terminatingAtStart(statefulSets)],
+    "stale-caches": [adoptionByNamesake(statefulSets)]
   }
 }

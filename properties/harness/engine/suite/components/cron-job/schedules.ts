@@ -220,5 +220,9 @@ export const schedules: ReadonlyArray<Situation> = [
     when: [after(70_000, edit({ suspend: false })), suspendedAfter(8_000)],
     needsNoWork: startingDeadlineSeconds === 2,
     ends: started(startingDeadlineSeconds === 2 ? 0 : 1)
-  }))
+  })),
+  {
+    ...lasting("With startingDeadlineSeconds 0, no Job starts", { startingDeadlineSeconds: 0 }, endless, none),
+    needsNoWork: true
+  }
 ]

@@ -5,10 +5,12 @@ import {
   container,
   type Fields,
   held,
+  labelled,
   nthPod,
   patch,
   podSpecWith,
-  remove
+  remove,
+  removeAll
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation } from "#properties/harness/engine/suite/case.ts"
 import {
@@ -29,7 +31,8 @@ import {
   terminalPhases,
   touch,
   webPod,
-  webPods
+  webPods,
+  withoutLabels
 } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   change,
@@ -38,9 +41,13 @@ import {
   manual,
   own,
   patchStatus,
+  podOf,
+  range,
+  removeNow,
+  renamed,
   toleratesReserved
 } from "#properties/harness/engine/suite/objects.ts"
-import { atLeast, atMost, countedItems, throughout } from "#properties/harness/engine/suite/outcomes.ts"
+import { atLeast, atMost, countedItems, throughout, withDeleted } from "#properties/harness/engine/suite/outcomes.ts"
 
 const given = [set()]
 const onlyOnA = { key: "kubernetes.io/hostname", operator: "In", values: [a] }
@@ -55,6 +62,17 @@ const ofNode = (condition: string, effect: string): Fields => ({
 })
 const preferred = {
   preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, preference: { matchExpressions: [onlyOnA] } }]
+}
+
+const requiring = (term: Fields): Fields => ({
+  nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [term] } }
+})
+const apart = {
+  podAntiAffinity: {
+    requiredDuringSchedulingIgnoredDuringExecution: [
+      { topologyKey: onlyOnA.key, labelSelector: { matchLabels: labelled("web") } }
+    ]
+  }
 }
 
 export const placement: ReadonlyArray<Situation> = [
@@ -82,11 +100,7 @@ export const placement: ReadonlyArray<Situation> = [
       set(
         {},
         podSpecWith({
-          affinity: {
-            nodeAffinity: {
-              requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions: [onlyOnA] }] }
-            }
-          }
+          affinity: requiring({ matchExpressions: [onlyOnA] })
         })
       )
     ],
@@ -195,5 +209,63 @@ export const placement: ReadonlyArray<Situation> = [
       after(25_000, remove(resource, "web"))
     ],
     ends: [...atLeast(creations("pods", 3)), ...atMost(creations("pods", 8))]
+  },
+  {
+    name: "A template with only a pod affinity keeps it, and each pod gets its node",
+    given: [set({}, podSpecWith({ affinity: apart }))],
+    ends: [...podsOnA(1), ...counted("pods", 2, { spec: { affinity: { ...apart, nodeAffinity: {} } } }), ...pods(2)]
+  },
+  {
+    name: "A template without labels gets its pods",
+    given: [
+      set({
+        selector: withoutLabels,
+        template: { spec: podSpecWith({ nodeSelector: ofCase, tolerations: [toleratesReserved] }) }
+      })
+    ],
+    ends: [...pods(2), ...withStatus({ updatedNumberScheduled: 2 })]
+  },
+  {
+    name: "An adopted pod whose node affinity only excludes a node is not counted",
+    given,
+    when: [
+      webPod(
+        "elsewhere",
+        manual({ affinity: requiring({ matchFields: [{ key: "metadata.name", operator: "NotIn", values: [a] }] }) })
+      )
+    ],
+    ends: [...livePods(3), ...withStatus({ currentNumberScheduled: 2, numberMisscheduled: 0 })]
+  },
+  {
+    name: "One of two DaemonSets with one selector adopts a pod",
+    given: [...given, renamed("twin", set({}, podSpecWith({ hostname: "twin" })))],
+    when: [webPod("nowhere", manual())],
+    ends: [...livePods(5), ...counted(resource, 2, { status: { currentNumberScheduled: 2 } })]
+  },
+  {
+    name: "A node that has only a pod of no DaemonSet gets its pod when it loses a taint",
+    given: [
+      setTaints("NoSchedule"),
+      podOf("other", "stays", podSpecWith({ nodeName: a })),
+      podOf("other", "leaves", manual()),
+      after(1_000, set())
+    ],
+    when: [removeNow("pods", "leaves"), setTaints()],
+    ends: [...livePods(2), ...podsOnA(2)]
+  },
+  {
+    name: "A DaemonSet has one pod more than the 250 that a sync creates or deletes",
+    given: [
+      ...range(249).map((index) =>
+        createNode(own(`spare-${index}`), { labels: { ...ofCase, "plimsoll.test/spare": "true" } })
+      ),
+      set({}, manual({ tolerations: [{ operator: "Exists" }] }))
+    ],
+    when: [
+      after(25_000, change(resource, "web", { template: { spec: { nodeSelector: { nowhere: "true" } } } })),
+      after(15_000, removeAll("nodes", { labelSelector: "plimsoll.test/spare" }))
+    ],
+    isAlone: true,
+    ends: [...withDeleted(counted("pods", 251)), ...pods(0)]
   }
 ]

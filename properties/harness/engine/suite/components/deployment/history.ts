@@ -3,11 +3,14 @@ import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   after,
   container,
+  create,
   type Fields,
   held,
+  labelled,
   patch,
   podSpecWith,
-  remove
+  remove,
+  workload
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import { caseId, type Situation } from "#properties/harness/engine/suite/case.ts"
 import {
@@ -175,5 +178,50 @@ export const history: ReadonlyArray<Situation> = [
     lasts_ms: 20_000,
     timeline: never(withCondition({ reason: "ReplicaSetCreateError" })),
     ends: counted("replicasets", 0)
+  },
+  {
+    name: "The new ReplicaSet keeps a revision that is no number",
+    given: [orphanSet("same", "web:1", 0, annotated({ revision: "latest" }))],
+    when: [deployment()],
+    ends: [...setOf("web:1", 2, annotated({ revision: "latest" })), ...creations("replicasets", 0)]
+  },
+  {
+    name: "The new ReplicaSet's empty revision counts as 0",
+    given: [orphanSet("same", "web:1", 0, annotated({ revision: "" }))],
+    when: [deployment()],
+    ends: setOf("web:1", 2, annotated({ revision: "1" }))
+  },
+  ...[2_000, 2_001].map((length) => {
+    const revision = "2".padStart(length, "0")
+    return {
+      name: `A revision of ${length} characters ${length > 2_000 ? "stays out of" : "fills"} the revision history`,
+      given: [orphanSet("same", "web:1", 0, annotated({ revision, "revision-history": "1" })), numbered("other", "3")],
+      when: [deployment()],
+      ends: setOf("web:1", 2, annotated({ revision: "4", "revision-history": length > 2_000 ? "1" : revision }))
+    }
+  }),
+  {
+    name: "Of two ReplicaSets with one revision, the older is deleted",
+    given: [numbered("older", "1"), after(2_000, numbered("newer", "1"))],
+    when: [deployment({ revisionHistoryLimit: 1 })],
+    ends: [...setOf("newer:1", 0), ...setOf("web:1", 2), ...counted("replicasets", 2)]
+  },
+  {
+    name: "The largest history limit keeps every ReplicaSet",
+    given: [deployment({ revisionHistoryLimit: 2 ** 31 - 1 })],
+    when: [rollOut()],
+    ends: [...rolledOut(2, "web:2"), ...setOf("web:1", 0)]
+  },
+  {
+    name: "A ReplicaSet that is created with another controller is left alone",
+    given: [otherOwner, deployment()],
+    when: [
+      create("replicasets", {
+        ...workload("web", { replicas: 1 }),
+        metadata: { name: "theirs", labels: labelled("web"), ...controlledByOther }
+      })
+    ],
+    needsNoWork: true,
+    ends: [...setOf("web:1", 1), ...withStatus({ replicas: 2 })]
   }
 ]

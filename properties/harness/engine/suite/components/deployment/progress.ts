@@ -4,11 +4,13 @@ import type { Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   deployment,
   edit,
+  firstSet,
   resource,
   rolledOut,
   rolling,
   rollOut,
   setOf,
+  sets,
   withCondition,
   withStatus
 } from "#properties/harness/engine/suite/components/deployment/steps.ts"
@@ -20,8 +22,22 @@ import {
   refused_ms,
   webPods
 } from "#properties/harness/engine/suite/components/shared/workloads.ts"
-import { change, gated, neverReady, removeNow, setReady } from "#properties/harness/engine/suite/objects.ts"
-import { type Counts, firstBetween, sometime, throughout } from "#properties/harness/engine/suite/outcomes.ts"
+import {
+  change,
+  gated,
+  neverReady,
+  patchStatus,
+  removeNow,
+  setReady,
+  slowToStop
+} from "#properties/harness/engine/suite/objects.ts"
+import {
+  countedItems,
+  type Counts,
+  firstBetween,
+  sometime,
+  throughout
+} from "#properties/harness/engine/suite/outcomes.ts"
 
 const timedOut = withCondition({ type: "Progressing", status: "False", reason: "ProgressDeadlineExceeded" })
 const complete = withCondition({ type: "Progressing", status: "True", reason: "NewReplicaSetAvailable" })
@@ -124,5 +140,26 @@ export const progress: ReadonlyArray<Situation> = [
     given: [deployment(), patch(resource, "web", { metadata: held }), after(8_000, remove(resource, "web"))],
     when: [rollOut(), edit({ replicas: 3 })],
     ends: [...setOf("web:1", 2), ...creations("replicasets", 0), ...withStatus({ replicas: 2, updatedReplicas: 0 })]
+  },
+  {
+    name: "A Deployment reports no condition that a user has given its ReplicaSet",
+    given: [
+      deployment(),
+      after(8_000, sets),
+      patchStatus("replicasets", firstSet, { conditions: [{ type: "plimsoll.test/checked", status: "True" }] })
+    ],
+    when: [edit({ replicas: 3 })],
+    ends: [...rolledOut(3, "web:1"), ...countedItems(resource, "status.conditions", 2)]
+  },
+  {
+    name: "A ReplicaSet briefly does not report its terminating pods",
+    given: [deployment({}, { ...slowToStop, terminationGracePeriodSeconds: 40 })],
+    when: [
+      sets,
+      edit({ replicas: 1 }),
+      after(5_000, patchStatus("replicasets", firstSet, { terminatingReplicas: null }))
+    ],
+    timeline: throughout(withStatus({ terminatingReplicas: 1 }), { from_ms: 18_000, until_ms: 35_000 }),
+    ends: [...rolledOut(1, "web:1"), ...withStatus({ terminatingReplicas: 0 })]
   }
 ]

@@ -3,6 +3,7 @@ import {
   after,
   container,
   create,
+  labelled,
   nthPod,
   podSpecWith,
   remove,
@@ -40,6 +41,7 @@ import {
 import {
   change,
   counted,
+  gated,
   manual,
   neverReady,
   patchStatus,
@@ -265,5 +267,66 @@ export const rollouts: ReadonlyArray<Situation> = [
     ],
     timeline: never(setOf("web:2", 2), { until_ms: 13_000 }),
     ends: rolledOut(2, "web:2")
+  },
+  {
+    name: "A new Deployment with Recreate waits for adopted pods that were never ready",
+    given: [
+      create("replicasets", {
+        ...workload("web", { replicas: 1 }, gated(slowToStop)),
+        metadata: { name: "old", labels: labelled("web") }
+      })
+    ],
+    when: [deployment(recreate)],
+    timeline: never(creations("replicasets", 1), { until_ms: 13_000 }),
+    ends: rolledOut(2, "web:1")
+  },
+  {
+    name: "maxUnavailable exceeds the replicas, and no new pod becomes ready",
+    given: [deployment(rolling(0, 5))],
+    when: [rollOut(brokenImage)],
+    ends: [...setOf("web:1", 0), ...setOf(brokenImage, 2), ...withCondition({ type: "Available", status: "True" })]
+  },
+  {
+    name: "An old ReplicaSet without ready pods is emptied, and another one shrinks as far as maxUnavailable allows",
+    given: [orphanSet("older", brokenImage, 1), after(2_000, orphanSet("newer", "web:3", 3))],
+    when: [deployment(rolling(0, 1), neverReady)],
+    ends: [...setOf(brokenImage, 0), ...setOf("web:3", 1), ...setOf("web:1", 1)]
+  },
+  {
+    name: "A paused Deployment without pods scales the ReplicaSet of its template up, although another is younger",
+    given: [
+      orphanSet("same", "web:1", 0),
+      after(2_000, orphanSet("younger", "web:2", 0)),
+      deployment({ replicas: 0, paused: true })
+    ],
+    when: [edit({ replicas: 2 })],
+    ends: [...setOf("web:1", 2), ...setOf("web:2", 0)]
+  },
+  {
+    name: "A paused Deployment annotates an adopted ReplicaSet of its template, and then scales the old one down",
+    given: [orphanSet("same", "web:1", 2), orphanSet("old", "web:0", 1)],
+    when: [deployment({ paused: true, ...rolling(1, 0) })],
+    ends: [...setOf("web:1", 2, annotated({ "desired-replicas": "2" })), ...setOf("web:0", 0)]
+  },
+  // The larger value is no int32. With the other one, the share of each ReplicaSet rounds to 0.
+  ...[
+    { most: 2 ** 31 - 1, large: 9, small: 0 },
+    { most: 2 ** 31, large: 7, small: 2 }
+  ].map(({ large, most, small }) => ({
+    name: `ReplicaSets with the max-replicas annotation ${most} are scaled up`,
+    given: [
+      orphanSet("large", "web:2", 4, annotated({ "max-replicas": String(most) })),
+      orphanSet("small", "web:3", 2, annotated({ "max-replicas": String(most) }))
+    ],
+    when: [deployment({ replicas: 9, paused: true, ...rolling(0, 1) })],
+    ends: [...setOf("web:2", large), ...setOf("web:3", small)]
+  })),
+  {
+    name: "A scale-down by more than the size of the largest ReplicaSet empties the oldest ones",
+    given: [2, 3, 4].map((tag) =>
+      after(2_000, orphanSet(`old-${tag}`, `web:${tag}`, 2, annotated({ "max-replicas": "1" })))
+    ),
+    when: [deployment({ replicas: 1, paused: true, ...rolling(0, 1) })],
+    ends: [...setOf("web:2", 0), ...setOf("web:3", 0), ...setOf("web:4", 1)]
   }
 ]

@@ -163,5 +163,12 @@ export const counting: ReadonlyArray<Situation> = [
     faults: [{ type: "process.crash", at_ms: -lead_ms, process: controllerManager, restart_ms: 15_000 }],
     isAlone: true,
     ends: [...complete, ...withStatus({ succeeded: 501 })]
+  },
+  {
+    name: "A lower parallelism deletes one pod more than the 500 that a sync deletes",
+    given: [job({ completions: 501, parallelism: 501 })],
+    when: [after(60_000, editJob({ parallelism: 0 }))],
+    isAlone: true,
+    ends: [...withStatus({ active: 0, failed: 0 }), ...counted("pods", 0)]
   }
 ]

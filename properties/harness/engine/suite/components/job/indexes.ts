@@ -32,7 +32,12 @@ import {
   withInit,
   withStatus
 } from "#properties/harness/engine/suite/components/job/steps.ts"
-import { annotate, creations, livePods } from "#properties/harness/engine/suite/components/shared/workloads.ts"
+import {
+  annotate,
+  creations,
+  livePods,
+  withoutLabels
+} from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   counted,
   exiting,
@@ -287,5 +292,16 @@ export const indexes: ReadonlyArray<Situation> = [
     ]),
     when: [job({ ...indexed, ...ownSelector, backoffLimitPerIndex: 3 })],
     ends: [...withStatus({ active: 3, failed: 2 }), ...tracked(3)]
+  },
+  ruled(
+    "A success policy with an empty list of indexes is never met",
+    succeeding({ succeededIndexes: "" }),
+    [...indexEnding(0, 0), ...later(8_000, ending(0, 2))],
+    [...withCondition("Complete", "CompletionsReached"), ...withStatus({ succeeded: 3 })]
+  ),
+  {
+    name: "The pods of a template without labels get the label with their index",
+    given: [job({ ...indexed, manualSelector: true, selector: withoutLabels, template: { spec: idle } })],
+    ends: range(3).flatMap((index) => counted("pods", 1, { metadata: { labels: { [indexKey]: String(index) } } }))
   }
 ]

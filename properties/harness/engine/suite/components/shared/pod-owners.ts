@@ -13,6 +13,7 @@ import { caseId, type Situation } from "#properties/harness/engine/suite/case.ts
 import {
   controlledByOther,
   creations,
+  downAtChange,
   liftQuota,
   livePods,
   otherOwner,
@@ -34,7 +35,9 @@ import {
   manual,
   patchStatus,
   removeNow,
-  setReady
+  setReady,
+  slowToStop,
+  unschedulable
 } from "#properties/harness/engine/suite/objects.ts"
 import {
   type Counts,
@@ -168,3 +171,27 @@ export const ownedPodsOf = (owner: Workload): ReadonlyArray<Situation> => {
     }
   ]
 }
+
+export const terminatingAtStart = (owner: Workload): Situation => ({
+  name: "A pod begins to terminate while the process is down",
+  given: [owner.creation({ ...slowToStop, terminationGracePeriodSeconds: 40 })],
+  when: [webPods, remove("pods", nthPod(0))],
+  faults: downAtChange,
+  ends: [...createdSince(livePods(1)), ...counted("pods", 2), ...reportsReady(owner, 2)]
+})
+
+/** The garbage collector would delete a pod that the first workload adopts. That workload asks for no pod. */
+export const adoptionByNamesake = ({ creation, kind, resource }: Workload): Situation => ({
+  name: `A ${kind} adopts no pod once a namesake has replaced it, although the watch does not show that yet`,
+  given: [kind === "DaemonSet" ? creation(unschedulable) : creation(podSpecWith(), { replicas: 0 })],
+  when: [
+    remove(resource, "web", { propagationPolicy: "Background" }),
+    creation(),
+    after(500, webPod("web-0", manual()))
+  ],
+  faults: [heldWatch(controllerManager, resource)],
+  ends: counted("pods", 1, {
+    metadata: { name: "web-0", ownerReferences: [{ kind }] },
+    spec: { schedulerName: "plimsoll-none" }
+  })
+})

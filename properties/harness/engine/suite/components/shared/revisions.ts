@@ -2,7 +2,9 @@
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   after,
+  container,
   create,
+  type Fields,
   kept,
   labelled,
   list,
@@ -27,6 +29,17 @@ export const revisions = "controllerrevisions"
 export const findRevisions = kept("revisions", list(revisions))
 export const firstRevision = "{{revisions.items.0.metadata.name}}"
 export const onDelete = { updateStrategy: { type: "OnDelete" } }
+
+/** A revision without an owner, which the workload selects. */
+export const orphanRevision = (name: string, revision: number, data: Fields): SessionStep =>
+  create(revisions, named(name, { revision, data }, { labels: labelled("web") }))
+
+/** The data of a revision whose template lacks the fields that the API server defaults. */
+export const dataWith = (image: string): Fields => ({
+  spec: {
+    template: { $patch: "replace", metadata: { labels: labelled("web") }, spec: podSpecWith({}, container({ image })) }
+  }
+})
 
 export const hasRevision = (revision: number, image: string): Counts =>
   counted(revisions, 1, { revision, data: { spec: { template: { spec: { containers: [{ image }] } } } } })

@@ -14,13 +14,18 @@ import {
   strategic,
   workload
 } from "#properties/harness/engine/generators/sessions/steps.ts"
-import type { Write } from "#properties/harness/engine/suite/case.ts"
-import { counted, podOf } from "#properties/harness/engine/suite/objects.ts"
+import type { CaseFault, Write } from "#properties/harness/engine/suite/case.ts"
+import { controllerManager, counted, podOf } from "#properties/harness/engine/suite/objects.ts"
 import { type Counts, createdSince, withDeleted } from "#properties/harness/engine/suite/outcomes.ts"
+import { failingRead } from "#properties/harness/engine/suite/components/shared/failing-requests.ts"
+import { lead_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 
 export const webPod = (name: string, spec?: Fields, metadata?: Fields): SessionStep =>
   podOf("web", name, spec, metadata)
 export const webPods = podsOf("web")
+
+/** A selector that matches a template without labels. */
+export const withoutLabels = { matchExpressions: [{ key: "other", operator: "DoesNotExist" }] }
 
 export const createWorkload = (resource: string, spec: Fields = {}, podSpec?: Fields): SessionStep =>
   create(resource, workload("web", spec, podSpec))
@@ -90,3 +95,20 @@ export const otherOwner = kept("owner", create("configmaps", named("owner")))
 export const controlledByOther = { ownerReferences: [ownerReference("owner", { controller: true })] }
 
 export const terminalPhases = ["Succeeded", "Failed"] as const
+
+/** The first such request after the change fails, and so do further ones for `duration_ms`. */
+export const failing = (
+  verb: Write["verb"] | "get" | "list",
+  resource: string,
+  duration_ms = 0
+): ReadonlyArray<CaseFault> =>
+  (verb === "update" ? (["update", "patch"] as const) : [verb]).map((one) => ({
+    ...failingRead(resource),
+    verb: one,
+    duration_ms
+  }))
+
+/** The next process finds the change in its first lists. */
+export const downAtChange: ReadonlyArray<CaseFault> = [
+  { type: "process.crash", at_ms: -lead_ms, process: controllerManager, restart_ms: 2_000 }
+]

@@ -7,10 +7,12 @@ import {
   livePods,
   quotaOf,
   webPod,
+  withoutLabels,
   withoutOwner
 } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   edit,
+  nameLabel,
   parallel,
   podsAt,
   resource,
@@ -31,8 +33,7 @@ import {
   slowToStop
 } from "#properties/harness/engine/suite/objects.ts"
 import { createdBefore, firstBetween, never, sometime, throughout } from "#properties/harness/engine/suite/outcomes.ts"
-
-const nameLabel = "statefulset.kubernetes.io/pod-name"
+import { onDelete } from "#properties/harness/engine/suite/components/shared/revisions.ts"
 
 export const ordinals: ReadonlyArray<Situation> = [
   {
@@ -162,5 +163,16 @@ export const ordinals: ReadonlyArray<Situation> = [
     when: [remove("pods", "web-0"), after(4_000, edit({ replicas: 2 }))],
     timeline: never([...terminating(1), ...hasPod("web-1")]),
     ends: podsAt(0, 1)
+  },
+  {
+    name: "A pod that loses all its labels, and still matches, gets those of its ordinal back",
+    given: [set({ selector: withoutLabels, ...onDelete })],
+    when: [relabel("pods", "web-0", null)],
+    ends: [
+      ...createdBefore(
+        counted("pods", 1, { metadata: { labels: { [nameLabel]: "web-0", "apps.kubernetes.io/pod-index": "0" } } })
+      ),
+      ...withStatus({ replicas: 2, updatedReplicas: 1 })
+    ]
   }
 ]

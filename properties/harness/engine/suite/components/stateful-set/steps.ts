@@ -7,6 +7,7 @@ import type { Counts } from "#properties/harness/engine/suite/outcomes.ts"
 
 export const resource = "statefulsets"
 export const claims = "persistentvolumeclaims"
+export const nameLabel = "statefulset.kubernetes.io/pod-name"
 export const set = (spec: Fields = {}, podSpec?: Fields): SessionStep =>
   createWorkload(resource, { replicas: 2, ...spec }, podSpec)
 export const edit = (spec: Fields): SessionStep => change(resource, "web", spec)

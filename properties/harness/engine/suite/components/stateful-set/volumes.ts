@@ -16,6 +16,7 @@ import {
 import type { Situation } from "#properties/harness/engine/suite/case.ts"
 import {
   controlledByOther,
+  failing,
   liftQuota,
   livePods,
   otherOwner,
@@ -66,6 +67,11 @@ export const claimsOwnedBy = (count: number, ...kinds: ReadonlyArray<string>): C
 const retain = (policy: Fields): SessionStep => edit({ persistentVolumeClaimRetentionPolicy: policy })
 const firstClaim = (metadata: Fields): SessionStep => create(claims, named("data-web-0", { spec: claimSpec }, metadata))
 const deletingAll = withClaims({ whenScaled: "Delete", whenDeleted: "Delete" })
+
+const earlierUid = "00000000-0000-4000-8000-000000000000"
+/** The garbage collector deletes the PVC, which stays while its pod runs. */
+const ownedByEarlier = (claim: string, owner: Fields): SessionStep =>
+  patch(claims, claim, { metadata: { ownerReferences: [{ ...owner, uid: earlierUid, controller: true }] } })
 
 /** ASSUMED: the pods of all cases of a run have got their volumes by then, one after the other. */
 const settle_ms = 25_000
@@ -245,6 +251,57 @@ export const volumes: ReadonlyArray<Situation> = [
       until_ms: refused_ms
     }),
     ends: withStatus({ readyReplicas: 1 })
+  },
+  {
+    name: "A scale-down deletes a pod whose PVC is gone",
+    given: [set({ replicas: 1, ...deletingAll })],
+    when: [...removeByForce(claims, "data-web-0"), after(4_000, edit({ replicas: 0 }))],
+    ends: [...podsAt(), ...counted(claims, 0)]
+  },
+  {
+    name: "Both policies change to Delete in the update that scales down",
+    given: [set(withClaims())],
+    when: [
+      edit({ replicas: 1, persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete", whenDeleted: "Delete" } })
+    ],
+    ends: [...podsAt(0), ...counted(claims, 1), ...claimsOwnedBy(1, "StatefulSet")]
+  },
+  {
+    name: "A new policy leaves the PVCs that name an earlier StatefulSet or an earlier pod as their owner",
+    given: [
+      set({
+        replicas: 1,
+        volumeClaimTemplates: ["data", "of-set", "of-pod"].map((name) => named(name, { spec: claimSpec }))
+      }),
+      after(settle_ms, ownedByEarlier("of-set-web-0", { apiVersion: "apps/v1", kind: "StatefulSet", name: "web" })),
+      ownedByEarlier("of-pod-web-0", { apiVersion: "v1", kind: "Pod", name: "web-0" })
+    ],
+    when: [after(8_000, retain({ whenDeleted: "Delete" }))],
+    ends: [
+      ...counted(claims, 2, { metadata: { ownerReferences: { $only: [{ uid: earlierUid }] } } }),
+      ...counted(claims, 1, { metadata: { name: "data-web-0", ownerReferences: [{ kind: "StatefulSet" }] } })
+    ]
+  },
+  {
+    name: "The request that gives a PVC to its StatefulSet fails once",
+    given: [set({ replicas: 1, ...withClaims() })],
+    when: [retain({ whenDeleted: "Delete" })],
+    faults: failing("update", claims),
+    ends: claimsOwnedBy(1, "StatefulSet")
+  },
+  {
+    name: "The request that gives a PVC to the pod of a scale-down fails once",
+    given: [set({ replicas: 1, ...deletingAll })],
+    when: [edit({ replicas: 0 })],
+    faults: failing("update", claims),
+    ends: [...podsAt(), ...counted(claims, 0)]
+  },
+  {
+    name: "The request that creates the missing PVC of a pending pod fails once",
+    given: [set({ replicas: 1, ...withClaims() }, manual())],
+    when: [...removeByForce(claims, "data-web-0"), after(5_000, touch(resource))],
+    faults: failing("create", claims),
+    ends: [...createdSince(counted(claims, 1)), ...createdBefore(livePods(1))]
   }
 ].map((situation: Situation) => {
   const { given, when } = situation
