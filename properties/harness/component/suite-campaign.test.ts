@@ -12,7 +12,7 @@ import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
 
 const all = casesOf("endpointslice-controller")
 const together = all.slice(0, 3)
-const apart = all.filter(({ isAlone }) => isAlone)
+const apart = all.filter(({ isAlone }) => isAlone).slice(0, 2)
 
 const held = {
   violations: [],

@@ -1,18 +1,33 @@
 /** The cases of the garbage collector and of the namespace controller. */
-import type { SessionStep } from "#model/events/operations/sessions.ts"
+import {
+  allGone,
+  deleteNamespace,
+  deleteOwner,
+  family,
+  filled,
+  goneOwner,
+  isGone,
+  loosely,
+  maps,
+  ownedBy,
+  owner,
+  pods,
+  present,
+  role
+} from "#properties/harness/engine/suite/components/cleanup/objects.ts"
+import { wrongReferences } from "#properties/harness/engine/suite/components/cleanup/references.ts"
+import { finalizers, ofCustomResources, races } from "#properties/harness/engine/suite/components/cleanup/deletions.ts"
+import { content, failures, namesakes } from "#properties/harness/engine/suite/components/cleanup/namespaces.ts"
 import {
   after,
   create,
   createPod,
-  type Fields,
   held,
   kept,
   named,
-  ownerReference,
   patch,
   released,
-  remove,
-  type Steps
+  remove
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import {
@@ -26,29 +41,10 @@ import {
   relabel,
   slowToStop
 } from "#properties/harness/engine/suite/objects.ts"
-import { type Counts, firstBetween, never } from "#properties/harness/engine/suite/outcomes.ts"
+import { firstBetween, never } from "#properties/harness/engine/suite/outcomes.ts"
 import { added } from "#properties/harness/engine/suite/watched-objects.ts"
 import { expiredWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 import { deletes } from "#properties/harness/engine/suite/components/shared/workloads.ts"
-
-const maps = "configmaps"
-const owner = (name = "owner", metadata: Fields = {}): SessionStep =>
-  kept(name, create(maps, named(name, {}, metadata)))
-const ownedBy = (...names: ReadonlyArray<string>): Fields => ({
-  ownerReferences: names.map((name) => ownerReference(name, { blockOwnerDeletion: true }))
-})
-const family = [owner(), owner("child", ownedBy("owner")), createPod("grandchild", manual(), ownedBy("child"))]
-const deleteOwner = (propagationPolicy: string): SessionStep => remove(maps, "owner", { propagationPolicy })
-const pods = (count: number): Counts => counted("pods", count)
-const goneOwner = {
-  ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name: "gone", uid: "00000000-0000-0000-0000-000000000000" }]
-}
-
-const present = (name: string, count = 1, metadata: Fields = {}): Counts =>
-  counted(maps, count, { metadata: { name, ...metadata } })
-const allGone = [...present("owner", 0), ...present("child", 0), ...pods(0)]
-const loosely = { ownerReferences: [ownerReference("owner")] }
-const role = (metadata: Fields = {}): SessionStep => create("clusterroles", named(own("role"), {}, metadata))
 
 const references: ReadonlyArray<Situation> = [
   {
@@ -111,6 +107,10 @@ export const garbageCollectorSuite: Suite = {
   subject: maps,
   groups: {
     references,
+    "wrong-references": wrongReferences,
+    finalizers,
+    "custom-resources": ofCustomResources,
+    races,
     watches: [
       {
         name: "An owner is deleted in the background",
@@ -178,22 +178,15 @@ export const garbageCollectorSuite: Suite = {
   }
 }
 
-const filled = (...content: Steps): Steps => [
-  create("namespaces", named(elsewhere)),
-  ...later(
-    2_000,
-    content.map((step) => inNamespace(elsewhere, step))
-  )
-]
-const deleteNamespace = remove("namespaces", elsewhere)
-const isGone = [...counted("namespaces", 1), ...allGone]
-
 export const namespaceSuite: Suite = {
   component: "namespace-controller",
   prefix: "namespace",
   process: controllerManager,
   subject: maps,
   groups: {
+    content,
+    failures,
+    namesakes,
     watches: [
       {
         name: "An empty namespace is deleted",

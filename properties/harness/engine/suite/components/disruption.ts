@@ -6,10 +6,12 @@ import {
   createPod,
   evict,
   type Fields,
+  get,
   held,
   kept,
   labelled,
   named,
+  patch,
   podSpecWith,
   remove,
   type Steps,
@@ -22,10 +24,12 @@ import {
   counted,
   gated,
   manual,
+  own,
   patchStatus,
   podOf,
   relabel,
   removeNow,
+  renamed,
   setReady,
   slowToStop
 } from "#properties/harness/engine/suite/objects.ts"
@@ -34,16 +38,21 @@ import {
   firstBetween,
   sometime,
   throughout,
-  unlessDefect
+  unlessDefect,
+  withDeleted
 } from "#properties/harness/engine/suite/outcomes.ts"
 import { relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 import {
   brokenImage,
+  controlledByOther,
   createWorkload,
+  otherOwner,
   reports,
   setImage,
+  touch,
   webPod
 } from "#properties/harness/engine/suite/components/shared/workloads.ts"
+import { failingInCase, restart } from "#properties/harness/engine/suite/components/shared/request-faults.ts"
 
 const budgets = "poddisruptionbudgets"
 const budget = (spec: Fields = { minAvailable: 1 }): SessionStep =>
@@ -123,6 +132,65 @@ const counts: Readonly<Record<string, readonly [given: Steps, ends: Counts]>> = 
   ]
 }
 
+const controlledBy = (apiVersion: string, kind: string): Fields => ({
+  ...held,
+  ownerReferences: [{ apiVersion, kind, name: "other", uid: own("uid"), controller: true }]
+})
+const otherTemplate = { metadata: { labels: labelled("other") }, spec: podSpecWith() }
+const idle = (resource: string): SessionStep =>
+  resource === "replicationcontrollers"
+    ? create(resource, named("other", { spec: { replicas: 0, template: otherTemplate } }))
+    : create(resource, workload("other", { replicas: 0 }))
+const twoReplicas = createWorkload("replicasets", { replicas: 2 })
+const adoptSet = (metadata: Fields): SessionStep => after(4_000, patch("replicasets", "web", { metadata }))
+const ofMissingDeployment = [twoReplicas, adoptSet(controlledBy("apps/v1", "Deployment"))]
+const scaleOfSet = allowing(1, { expectedPods: 2 })
+
+/** A finalizer keeps each object whose controller is gone. Source: finders in disruption.go. */
+const owners: ReadonlyArray<Situation> = [
+  ...[
+    ["apps/v1", "ReplicaSet", "replicasets"] as const,
+    ["apps/v1", "StatefulSet", "statefulsets"] as const,
+    ["v1", "ReplicationController", "replicationcontrollers"] as const
+  ].flatMap(([apiVersion, kind, resource]) =>
+    Object.entries({ "is gone": [], "has a namesake": [idle(resource)] }).map(([says, namesakes]) => ({
+      name: `The ${kind} of one pod ${says}, so no disruption is allowed`,
+      given: [threeReplicas, ...namesakes, webPod("left", manual(), controlledBy(apiVersion, kind))],
+      when: [budget(namesakes.length === 0 ? oneSpare : { minAvailable: "50%" })],
+      ends: allowing(0, syncFailed)
+    }))
+  ),
+  {
+    name: "The controller of one pod has an unknown kind, so no disruption is allowed",
+    given: [threeReplicas, webPod("left", manual(), controlledBy("unknown.plimsoll.test/v1", "ReplicaSet"))],
+    when: [budget(oneSpare)],
+    ends: allowing(0, syncFailed)
+  },
+  ...Object.entries({
+    "is gone": ofMissingDeployment,
+    "is a Deployment that has a namesake": [idle("deployments"), ...ofMissingDeployment],
+    "is no Deployment": [otherOwner, twoReplicas, adoptSet(controlledByOther)]
+  }).map(([says, given]) => ({
+    name: `The controller of a ReplicaSet ${says}, so the ReplicaSet's own scale counts`,
+    given,
+    when: [budget(oneSpare)],
+    ends: scaleOfSet
+  })),
+  {
+    name: "The request that reads the scale of a ReplicaSet fails once",
+    given: ofMissingDeployment,
+    when: [budget(oneSpare)],
+    faults: ["replicasets", "replicasets/scale"].map((resource) => failingInCase("get", resource)),
+    ends: scaleOfSet
+  },
+  {
+    name: "Two PDBs cover the same pods",
+    given: twoPods,
+    when: [budget(), renamed("second", budget({ minAvailable: 2 })), after(4_000, touch("pods", "first"))],
+    ends: [...allowing(1), ...allowing(0, { desiredHealthy: 2 })]
+  }
+]
+
 const target = (status: string): Counts =>
   counted("pods", 1, { status: { conditions: [{ type: "DisruptionTarget", status }] } })
 const markedFor = (reason: string, status: Fields = {}): Steps => [
@@ -132,6 +200,20 @@ const markedFor = (reason: string, status: Fields = {}): Steps => [
     conditions: [
       { type: "DisruptionTarget", status: "True", reason, lastTransitionTime: "{{pod.metadata.creationTimestamp}}" }
     ]
+  })
+]
+const markSince = (lastTransitionTime: string): SessionStep =>
+  patchStatus("pods", "first", {
+    conditions: [{ type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI", lastTransitionTime }]
+  })
+const clock = kept("clock", create("configmaps", named("clock")))
+const clockTime = "{{clock.metadata.creationTimestamp}}"
+const noteEviction = (pod: string): Steps => [
+  clock,
+  patchStatus(budgets, "web", {
+    disruptionsAllowed: 0,
+    conditions: [{ type: "DisruptionAllowed", status: "False", reason: "InsufficientPods" }],
+    disruptedPods: { [pod]: clockTime }
   })
 ]
 const staysMarked = { lasts_ms: 130_000, needsNoWork: true, ends: target("True") }
@@ -147,14 +229,7 @@ const timers: ReadonlyArray<Situation> = [
   {
     name: "An evicted pod that is never deleted counts again after two minutes",
     given: guarded,
-    when: [
-      kept("clock", create("configmaps", named("clock"))),
-      patchStatus(budgets, "web", {
-        disruptionsAllowed: 0,
-        conditions: [{ type: "DisruptionAllowed", status: "False", reason: "InsufficientPods" }],
-        disruptedPods: { first: "{{clock.metadata.creationTimestamp}}" }
-      })
-    ],
+    when: noteEviction("first"),
     timeline: [
       ...throughout(allowing(0), { from_ms: 10_000, until_ms: 118_000 }),
       ...sometime(allowing(1), { from_ms: 118_000, until_ms: 130_000 })
@@ -176,7 +251,56 @@ const timers: ReadonlyArray<Situation> = [
     name: "The DisruptionTarget condition of a failed pod stays",
     given: markedFor("PreemptionByScheduler", { phase: "Failed" }),
     ...staysMarked
-  }
+  },
+  {
+    name: "A DisruptionTarget condition from long ago is reset at once",
+    given: [webPod("first", manual())],
+    when: [markSince("2020-01-01T00:00:00Z")],
+    writes: [{ verb: "update", resource: "pods/status", does: "resets a condition" }],
+    timeline: sometime(target("False"), { until_ms: 10_000 }),
+    ends: target("False")
+  },
+  {
+    name: "A DisruptionTarget condition that is set again after a minute gets two more minutes",
+    given: [
+      ...markedFor("PreemptionByScheduler"),
+      after(30_000, patchStatus("pods", "first", { conditions: [{ type: "DisruptionTarget", status: "False" }] }))
+    ],
+    when: [after(30_000, clock), markSince(clockTime)],
+    timeline: [
+      ...throughout(target("True"), { from_ms: 2_000, until_ms: 118_000 }),
+      ...sometime(target("False"), { from_ms: 118_000, until_ms: 130_000 })
+    ],
+    ends: target("False")
+  },
+  {
+    name: "A DisruptionTarget condition is reset in time although the process restarts",
+    given: markedFor("PreemptionByScheduler"),
+    when: [after(60_000, get("pods", "first"))],
+    faults: [restart()],
+    timeline: firstBetween(58_000, 70_000, target("False")),
+    ends: target("False")
+  },
+  {
+    name: "The DisruptionTarget condition of a pod that is then deleted stays",
+    given: [...markedFor("PreemptionByScheduler"), patch("pods", "first", { metadata: held })],
+    when: [remove("pods", "first")],
+    ...staysMarked
+  },
+  {
+    name: "A pod with a DisruptionTarget condition is gone within two minutes",
+    given: markedFor("PreemptionByScheduler"),
+    when: [remove("pods", "first")],
+    ...staysMarked,
+    ends: withDeleted(target("True"))
+  },
+  ...["terminating", "gone"].map((pod) => ({
+    name: `A PDB forgets the eviction of a pod that is ${pod}`,
+    given: [...guarded, webPod("terminating", manual(), held), remove("pods", "terminating")],
+    when: noteEviction(pod),
+    timeline: sometime(allowing(1, { disruptedPods: null }), { from_ms: 5_000, until_ms: 15_000 }),
+    ends: allowing(1, { disruptedPods: null })
+  }))
 ]
 
 export const disruptionSuite: Suite = {
@@ -196,6 +320,7 @@ export const disruptionSuite: Suite = {
       ends: allowing(1)
     })),
     counts: Object.entries(counts).map(([name, [given, ends]]) => ({ name, given, lasts_ms: 8_000, ends })),
+    owners,
     timers,
     watches: [
       { name: "A PDB is added", given: twoPods, when: [budget()], writes: [reports(budgets)], ends: allowing(1) },

@@ -41,6 +41,7 @@ import {
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import {
+  change,
   controllerManager,
   counted,
   createNode,
@@ -48,6 +49,7 @@ import {
   exiting,
   gated,
   inNamespace,
+  later,
   longName,
   neverReady,
   own,
@@ -60,6 +62,7 @@ import {
 } from "#properties/harness/engine/suite/objects.ts"
 import { atLeast, never, sometime, throughout, withDeleted } from "#properties/harness/engine/suite/outcomes.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
+import { repairs } from "#properties/harness/engine/suite/components/endpoint-slice/repairs.ts"
 
 const selection: ReadonlyArray<Situation> = [
   {
@@ -371,6 +374,21 @@ const ofSlices: ReadonlyArray<Situation> = [
     isAlone: true,
     timeline: never(atLeast(counted(slices, 1, { endpoints: { $min: 101 } })), { from_ms: -8_000 }),
     ends: [...listed(100), ...listed(0, { targetRef: { name: "web-0" } })]
+  },
+  {
+    name: "A Service with 99 pods gets two more, and then all endpoints change as a pod without a Node joins",
+    given: [createNode(own("node")), ...manyPods(0, 99), service()],
+    when: [
+      ...[99, 100].flatMap((index) => later(4_000, manyPods(index, 1))),
+      ...later(4_000, podWithAddress("lost", own("gone"), "192.0.2.200")),
+      after(2_000, change("services", "web", { publishNotReadyAddresses: true }))
+    ],
+    isAlone: true,
+    timeline: [
+      ...never(atLeast(counted(slices, 1, { endpoints: { $min: 101 } }))),
+      ...sometime(listed(102, { conditions: { ready: true } }), { until_ms: 30_000 })
+    ],
+    ends: listed(101, { nodeName: own("node"), conditions: { ready: true } })
   }
 ]
 
@@ -379,5 +397,5 @@ export const endpointSliceSuite: Suite = {
   prefix: "slice",
   process: controllerManager,
   subject: "services",
-  groups: { selection, endpoints, ports, hints, slices: [...ofSlices, ...terminatingSlices], watches }
+  groups: { selection, endpoints, ports, hints, slices: [...ofSlices, ...terminatingSlices], repairs, watches }
 }

@@ -1,21 +1,42 @@
 /** The cases of the controller that mirrors Endpoints to EndpointSlices. */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
+  after,
   create,
+  createPod,
   type Fields,
+  held,
   kept,
   labelled,
   list,
   named,
   patch,
   remove,
+  removeAll,
   type Steps
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
-import { change, controllerManager, counted, range, relabel } from "#properties/harness/engine/suite/objects.ts"
-import { countedItems, type Counts, unlessDefect, withDeleted } from "#properties/harness/engine/suite/outcomes.ts"
+import {
+  change,
+  controllerManager,
+  counted,
+  elsewhere,
+  inNamespace,
+  later,
+  manual,
+  range,
+  relabel
+} from "#properties/harness/engine/suite/objects.ts"
+import {
+  countedItems,
+  type Counts,
+  createdSince,
+  unlessDefect,
+  withDeleted
+} from "#properties/harness/engine/suite/outcomes.ts"
 import { firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
 import { missedDeletion } from "#properties/harness/engine/suite/components/shared/missed-deletion.ts"
+import { failingInCase, restart } from "#properties/harness/engine/suite/components/shared/request-faults.ts"
 
 const slices = "endpointslices"
 const service = (spec: Fields = {}): SessionStep =>
@@ -110,6 +131,117 @@ const content: ReadonlyArray<Situation> = [
   }))
 ]
 
+const manyAddresses = (count: number): ReadonlyArray<Fields> =>
+  range(count).map((index) => ({ ip: `198.18.${Math.floor(index / 250)}.${(index % 250) + 1}` }))
+const setSubsets = (...subsets: ReadonlyArray<Fields>): Steps => [patch("endpoints", "db", { subsets })]
+const onlyPort = (port: number): Counts => [...mirrored(1), ...mirrored(1, { ports: { $only: [{ port }] } })]
+const twoPorts = withSubsets(subset(1, "192.0.2.1"), subset(2, "192.0.2.2"))
+const removeSlices = removeAll(slices, {})
+
+/** Source: pkg/controller/endpointslicemirroring/reconciler.go, v1.36. */
+const changes: ReadonlyArray<Situation> = [
+  {
+    name: "Addresses that are not ready get what the ready ones leave of the 1,000",
+    given: withSubsets({
+      addresses: manyAddresses(999),
+      notReadyAddresses: [{ ip: "192.0.2.1" }, { ip: "192.0.2.2" }],
+      ports: [{ port: 1 }]
+    }),
+    ends: [
+      ...countedItems(slices, "endpoints", 1_000),
+      ...countedItems(slices, "endpoints", 1, { conditions: { ready: false } })
+    ]
+  },
+  {
+    name: "A subset without ports is mirrored",
+    given: withSubsets({ addresses: [{ ip: "192.0.2.1" }] }),
+    ends: mirrored(1, { ports: { $only: [] }, endpoints: [endpointOf("192.0.2.1")] })
+  },
+  {
+    name: "The port of Endpoints changes",
+    given: withSubsets(subset(1, "192.0.2.1")),
+    when: setSubsets(subset(2, "192.0.2.1")),
+    ends: onlyPort(2)
+  },
+  {
+    name: "Endpoints lose one of two subsets",
+    given: twoPorts,
+    when: setSubsets(subset(2, "192.0.2.2")),
+    ends: onlyPort(2)
+  },
+  {
+    name: "The request that deletes the slice of a subset fails once",
+    given: twoPorts,
+    when: setSubsets(subset(2, "192.0.2.2")),
+    faults: [failingInCase("delete", slices)],
+    ends: onlyPort(2)
+  },
+  { name: "Endpoints lose all subsets", given: twoPorts, when: setSubsets(), ends: mirrored(0) },
+  {
+    name: "The only address changes its IP family",
+    given: withSubsets(subset(1, "2001:db8::1")),
+    when: setSubsets(subset(1, "192.0.2.1")),
+    ends: [...mirrored(1), ...mirrored(1, { addressType: "IPv4", endpoints: [endpointOf("192.0.2.1")] })]
+  },
+  ...Object.entries<readonly [subset: Fields, endpoint: Fields]>({
+    "stops being ready": [{ notReadyAddresses: [{ ip: "192.0.2.1" }] }, endpointOf("192.0.2.1", false)],
+    "gets a node": [{ addresses: [{ ip: "192.0.2.1", nodeName: "worker-1" }] }, { nodeName: "worker-1" }],
+    "gets a hostname": [{ addresses: [{ ip: "192.0.2.1", hostname: "first" }] }, { hostname: "first" }]
+  }).map(([does, [changed, endpoint]]) => ({
+    name: `An address ${does}`,
+    given: withSubsets(subset(1, "192.0.2.1")),
+    when: setSubsets({ ...changed, ports: [{ port: 1 }] }),
+    ends: mirrored(1, { endpoints: { $only: [endpoint] } })
+  })),
+  {
+    name: "A Service with Endpoints of a user loses its selector",
+    given: [service({ selector: labelled("db") }), endpoints],
+    when: [change("services", "db", { selector: null })],
+    ends: mirrors()
+  },
+  {
+    name: "Endpoints that are skipped change, and are deleted",
+    given: [...given, skipped("true")],
+    when: [...setSubsets(subset(1, "192.0.2.1")), after(4_000, remove("endpoints", "db"))],
+    needsNoWork: true,
+    ends: withDeleted(createdSince(mirrored(0)))
+  },
+  {
+    name: "Endpoints that are being deleted get no new slice",
+    given: [...withMetadata(held), after(3_000, remove("endpoints", "db"))],
+    when: [removeSlices],
+    needsNoWork: true,
+    ends: mirrored(0)
+  },
+  {
+    name: "A user deletes a slice that an earlier process has written",
+    given,
+    when: [findSlices, after(10_000, removeSlices)],
+    faults: [restart()],
+    ends: mirrors()
+  },
+  ...Object.entries({ "the name of another Service": "other", "no name of a Service": null }).map(([says, name]) => ({
+    name: `A user labels a slice with ${says}`,
+    given,
+    when: [findSlices, relabel(slices, firstSlice, { "kubernetes.io/service-name": name })],
+    ends: unlessDefect("relabelled-slice", mirrors())
+  })),
+  {
+    name: "A slice is deleted in a terminating namespace, which a pod keeps",
+    given: [
+      create("namespaces", named(elsewhere)),
+      ...later(
+        2_000,
+        [...given, createPod("held", manual(), held)].map((step) => inNamespace(elsewhere, step))
+      ),
+      after(2_000, remove("namespaces", elsewhere))
+    ],
+    when: [inNamespace(elsewhere, removeSlices)],
+    needsNoWork: true,
+    ends: mirrored(0)
+  }
+]
+
 export const mirroringSuite: Suite = {
   component: "endpointslice-mirroring-controller",
   prefix: "mirror",
@@ -118,6 +250,7 @@ export const mirroringSuite: Suite = {
   settle_ms: 4_000,
   groups: {
     content,
+    changes,
     watches: [
       {
         name: "Endpoints are added",

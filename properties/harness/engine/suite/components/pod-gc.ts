@@ -12,15 +12,18 @@ import {
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation, Suite } from "#properties/harness/engine/suite/case.ts"
 import {
+  change,
   controllerManager,
   counted,
   createNode,
   ignoresSigterm,
+  later,
   manual,
   own,
   ownWorker,
   patchStatus,
   removeNow,
+  renamed,
   running
 } from "#properties/harness/engine/suite/objects.ts"
 import {
@@ -31,9 +34,10 @@ import {
   withDeleted
 } from "#properties/harness/engine/suite/outcomes.ts"
 import { added, patched, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
-import { relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
+import { heldWatch, relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 import { deletes } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import { outOfService } from "#model/objects/volume-constants.ts"
+import { failing, failingInCase } from "#properties/harness/engine/suite/components/shared/request-faults.ts"
 
 const pods = (count: number): Counts => counted("pods", count)
 const node = own("node")
@@ -82,6 +86,51 @@ const phases: ReadonlyArray<Situation> = [
   }
 ]
 
+const markOutOfService = change("nodes", node, { taints: [{ key: outOfService, effect: "NoExecute" }] })
+const terminating = (name: string): Steps => [renamed(name, onNode), remove("pods", name)]
+const failedDeletion = failingInCase("delete", "pods")
+
+/** Source: pkg/controller/podgc/gc_controller.go, v1.36. */
+const doubts: ReadonlyArray<Situation> = [
+  {
+    name: "A pod's Node exists, but the watch does not show it for two minutes",
+    given: [],
+    when: [createNode(node), onNode],
+    faults: [heldWatch(controllerManager, "nodes", 120_000)],
+    needsNoWork: true,
+    ends: pods(1)
+  },
+  {
+    name: "A pod's Node exists, but the watch does not show it and its read fails",
+    given: [],
+    when: [createNode(node), onNode],
+    faults: [heldWatch(controllerManager, "nodes", 120_000), failing("get", "nodes")],
+    needsNoWork: true,
+    ends: pods(1)
+  },
+  {
+    name: "A Node with several terminating pods is marked as out of service, and one deletion fails",
+    given: [
+      createNode(node),
+      ...["first", "second", "evicted"].flatMap(terminating),
+      patchStatus("pods", "evicted", { phase: "Failed", reason: "Evicted" }),
+      ...later(2_000, terminating("young")),
+      createPod("live", podSpecWith({ nodeName: node, tolerations: [{ operator: "Exists" }] }))
+    ],
+    when: [markOutOfService],
+    faults: [failedDeletion],
+    lasts_ms: collected_ms,
+    ends: [...pods(1), ...counted("pods", 1, { metadata: { name: "live", deletionTimestamp: null } })]
+  },
+  {
+    name: "The request that marks a terminating pod without a node as failed fails once",
+    given: [createPod("pod", manual(), held)],
+    when: [remove("pods", "pod")],
+    faults: (["update", "patch"] as const).map((verb) => failingInCase(verb, "pods/status")),
+    ends: lastIn("Failed")
+  }
+]
+
 export const podCollectorSuite: Suite = {
   component: "pod-garbage-collector-controller",
   prefix: "pod-gc",
@@ -90,6 +139,7 @@ export const podCollectorSuite: Suite = {
   retired: { "pod-gc-786f2d": "pod-gc-dea217" },
   groups: {
     phases,
+    doubts,
     watches: [
       {
         name: "A pod is added to a Node that does not exist",

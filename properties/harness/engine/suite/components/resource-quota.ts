@@ -22,9 +22,19 @@ import {
   removeNow,
   renamed
 } from "#properties/harness/engine/suite/objects.ts"
-import type { Counts } from "#properties/harness/engine/suite/outcomes.ts"
+import { type Counts, sometime } from "#properties/harness/engine/suite/outcomes.ts"
 import { addedAndReplaced, patched, type WatchedObject } from "#properties/harness/engine/suite/watched-objects.ts"
 import { reports, webPod } from "#properties/harness/engine/suite/components/shared/workloads.ts"
+import { restart } from "#properties/harness/engine/suite/components/shared/request-faults.ts"
+import {
+  defineNotes,
+  definitions,
+  discovered_ms,
+  knownNotes,
+  note,
+  notes,
+  unlistedNotes
+} from "#properties/harness/engine/suite/components/shared/custom-resources.ts"
 
 const twoPods = [webPod("first"), webPod("second")]
 const quotas = "resourcequotas"
@@ -211,6 +221,80 @@ const scopes: ReadonlyArray<Situation> = [
   )
 ]
 
+const limit = (hard: Fields, spec: Fields = {}): SessionStep =>
+  after(2_000, create(quotas, named("all", { spec: { hard, ...spec } })))
+const countOfNotes = `count/${notes}`
+const limitedNotes = [...knownNotes(), note("first"), note("second"), limit({ [countOfNotes]: "5" })]
+
+/** Source: pkg/controller/resourcequota/resource_quota_controller.go; quota/v1/install/update_filter.go, v1.36. */
+const recounts: ReadonlyArray<Situation> = [
+  {
+    name: "A quota loses a limit",
+    given: limited,
+    when: [change(quotas, "all", { hard: { services: null } })],
+    ends: counted(quotas, 1, { status: { hard: { services: null }, used: { pods: "2", services: null } } })
+  },
+  {
+    name: "A quota loses all its limits",
+    given: limited,
+    when: [change(quotas, "all", { hard: null })],
+    ends: counted(quotas, 1, { status: { hard: null, used: null } })
+  },
+  {
+    name: "A quota limits a resource that does not exist",
+    given: twoPods,
+    when: [limit({ pods: "5", [countOfNotes]: "5" })],
+    ends: using({ pods: "2", [countOfNotes]: null })
+  },
+  {
+    name: "A user changes the usage of a quota, which the resync corrects",
+    given: limited,
+    when: [patchStatus(quotas, "all", { used: { pods: "4" } })],
+    lasts_ms: 310_000,
+    ends: using({ pods: "2" })
+  },
+  {
+    name: "A user removes a usage of a quota while the process is down",
+    given: limited,
+    when: [patchStatus(quotas, "all", { used: { pods: null } })],
+    faults: [restart()],
+    ends: using({ pods: "2" })
+  },
+  {
+    name: "A Service gives up its node ports",
+    given: [exposed("web", { type: "NodePort" }), limit({ "services.nodeports": "5" })],
+    when: [change("services", "web", { type: "ClusterIP" })],
+    ends: using({ "services.nodeports": "0" })
+  },
+  {
+    name: "A pod gets a deadline, and leaves the scope NotTerminating",
+    given: [podWith("pod", {}), limit({ pods: "5" }, { scopes: ["NotTerminating"] })],
+    when: [change("pods", "pod", { activeDeadlineSeconds: 3_600 })],
+    ends: using({ pods: "0" })
+  },
+  {
+    name: "A custom object is deleted",
+    given: limitedNotes,
+    when: [remove(notes, "first")],
+    ends: using({ [countOfNotes]: "1" })
+  },
+  {
+    name: "A quota limits pods and a custom resource that cannot be listed for a time",
+    given: twoPods,
+    when: [defineNotes(), after(2 * discovered_ms, limit({ pods: "5", [countOfNotes]: "5" }))],
+    faults: unlistedNotes,
+    timeline: sometime(using({ pods: "2", [countOfNotes]: null }), { until_ms: 110_000 }),
+    ends: using({ pods: "2", [countOfNotes]: "0" })
+  },
+  {
+    name: "The CRD of counted objects is deleted",
+    given: limitedNotes,
+    when: [remove(definitions, notes)],
+    lasts_ms: discovered_ms,
+    ends: using({ [countOfNotes]: "0" })
+  }
+]
+
 /** Admission has charged the object. A namesake may stay charged twice until the resync. */
 const charged =
   (name: string, most: number) =>
@@ -228,6 +312,7 @@ export const quotaSuite: Suite = {
   groups: {
     usage,
     scopes,
+    recounts,
     watches: [
       {
         name: "A quota is added",

@@ -23,7 +23,7 @@ import {
 } from "#properties/harness/engine/suite/objects.ts"
 import type { Counts } from "#properties/harness/engine/suite/outcomes.ts"
 import { addedAndReplaced, firstOf } from "#properties/harness/engine/suite/watched-objects.ts"
-import { expiredWatch } from "#properties/harness/engine/suite/watch-faults.ts"
+import { expiredWatch, heldWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const accounts = "serviceaccounts"
 const newNamespace = (metadata: Fields = {}): SessionStep => create("namespaces", named(elsewhere, {}, metadata))
@@ -66,6 +66,25 @@ const defaultAccount: ReadonlyArray<Situation> = [
     given: [deleteDefault],
     when: [deleteDefault],
     ends: defaults(1)
+  }
+]
+
+const lateDeletion = heldWatch(controllerManager, accounts, 20_000)
+const lateWatches: ReadonlyArray<Situation> = [
+  {
+    name: "A namespace is gone before the watch shows the deletion of its ServiceAccount",
+    given: [newNamespace()],
+    when: [remove("namespaces", elsewhere)],
+    faults: [lateDeletion],
+    needsNoWork: true,
+    ends: defaults(1)
+  },
+  {
+    name: "A namespace has a namesake before the watch shows the deletion of its ServiceAccount",
+    given: [newNamespace()],
+    when: [remove("namespaces", elsewhere), after(14_000, newNamespace())],
+    faults: [lateDeletion],
+    ends: defaults(2)
   }
 ]
 
@@ -124,5 +143,5 @@ export const serviceAccountSuite: Suite = {
   process: controllerManager,
   subject: "namespaces",
   settle_ms: 4_000,
-  groups: { accounts: defaultAccount, watches }
+  groups: { accounts: [...defaultAccount, ...lateWatches], watches }
 }

@@ -3,6 +3,8 @@ import type { SessionStep } from "#model/events/operations/sessions.ts"
 import {
   after,
   createPod,
+  type Fields,
+  held,
   labelled,
   patch,
   podSpecWith,
@@ -22,9 +24,16 @@ import {
   removeNow,
   renamed
 } from "#properties/harness/engine/suite/objects.ts"
-import { type Counts, createdSince, never } from "#properties/harness/engine/suite/outcomes.ts"
+import {
+  type Counts,
+  createdBefore,
+  createdSince,
+  never,
+  throughout,
+  withDeleted
+} from "#properties/harness/engine/suite/outcomes.ts"
 import { addedAndReplaced, firstOf } from "#properties/harness/engine/suite/watched-objects.ts"
-import { lead_ms } from "#properties/harness/engine/suite/watch-faults.ts"
+import { heldWatch, lead_ms } from "#properties/harness/engine/suite/watch-faults.ts"
 import {
   bound,
   claim,
@@ -45,6 +54,8 @@ import {
   csiDrivers,
   withoutKubelets
 } from "#properties/harness/engine/suite/components/storage/attachments.ts"
+import { recovery, volumeSources } from "#properties/harness/engine/suite/components/storage/attachment-recovery.ts"
+import { failing, failingInCase } from "#properties/harness/engine/suite/components/shared/request-faults.ts"
 
 const managed = (node: string): SessionStep =>
   patch("nodes", node, { metadata: { annotations: { [managedByController]: "true" } } })
@@ -132,7 +143,9 @@ export const attachDetachSuite: Suite = {
         ends: attachedTo()
       }
     ].map(onManagedNodes),
-    "idle-nodes": withoutKubelets
+    "idle-nodes": withoutKubelets,
+    recovery,
+    "volume-sources": volumeSources
   }
 }
 
@@ -144,12 +157,69 @@ const keepsProtection =
 
 const inUse = [claim(), user, after(8_000, remove(claims, "data"))]
 
+const ownClaim = { ephemeral: { volumeClaimTemplate: { spec: { ...claimSpec, storageClassName: "immediate" } } } }
+const withOwnClaim = mounting(ownClaim, podSpecWith({ nodeName: "worker-1" }))
+
+/** Source: pkg/controller/volume/pvcprotection/pvc_protection_controller.go, v1.36. */
+const users: ReadonlyArray<Situation> = [
+  {
+    name: "A PVC is deleted before the watch shows its pod",
+    given: [claim()],
+    when: [userOn("worker-1"), remove(claims, "data")],
+    faults: [heldWatch(controllerManager, "pods")],
+    needsNoWork: true,
+    ends: isProtected(claims)
+  },
+  {
+    name: "A PVC is deleted before the watch shows its pod, and the list of pods fails",
+    given: [claim()],
+    when: [userOn("worker-1"), remove(claims, "data")],
+    faults: [heldWatch(controllerManager, "pods"), failingInCase("list", "pods")],
+    needsNoWork: true,
+    ends: isProtected(claims)
+  },
+  {
+    name: "The PVC of a running pod's ephemeral volume is deleted, and later the pod",
+    given: [withOwnClaim],
+    when: [remove(claims, "pod-data"), after(20_000, removeNow("pods", "pod"))],
+    timeline: throughout(createdBefore(counted(claims, 1)), { until_ms: 20_000 }),
+    ends: counted(claims, 0)
+  },
+  {
+    name: "A pod with an ephemeral volume is deleted in the foreground",
+    given: [withOwnClaim],
+    when: [remove("pods", "pod", { propagationPolicy: "Foreground" })],
+    ends: [...counted(claims, 0), ...counted("pods", 0)]
+  },
+  {
+    name: "A PVC has the name of a pod's ephemeral volume without belonging to it, and is deleted",
+    given: [claim("immediate", {}, "pod-data"), after(2_000, withOwnClaim)],
+    when: [remove(claims, "pod-data")],
+    ends: createdBefore(counted(claims, 0))
+  },
+  {
+    name: "The request that adds the finalizer of a PVC fails once",
+    given: [claim()],
+    when: [patch(claims, "data", released)],
+    faults: (["update", "patch"] as const).map((verb) => failingInCase(verb, claims)),
+    ends: isProtected(claims)
+  },
+  {
+    name: "The request that adds the finalizer of a volume fails once",
+    given: [volume()],
+    when: [patch(volumes, own("volume"), released)],
+    faults: (["update", "patch"] as const).map((verb) => failing(verb, volumes)),
+    ends: isProtected(volumes)
+  }
+]
+
 export const protectionSuite: Suite = {
   ...common,
   component: "persistentvolumeclaim-protection",
   prefix: "protection",
   subject: claims,
   groups: {
+    users,
     watches: [
       {
         name: "An unused PVC is deleted",
@@ -271,12 +341,60 @@ const hasClaim = counted(claims, 1, {
 const defects = { "expired-watches": "ephemeral-claim-missed" }
 const hasNewClaim = createdSince(hasClaim)
 
+const ephemeral = (name: string, metadata: Fields = {}): Fields => ({
+  name,
+  ephemeral: { volumeClaimTemplate: { metadata, spec: claimSpec } }
+})
+const mixedVolumes = [
+  { name: "cache", emptyDir: {} },
+  ephemeral("data"),
+  ephemeral("logs", { annotations: { note: "kept" } })
+]
+const withMixedVolumes = createPod("pod", manual({ volumes: mixedVolumes }))
+const blocked = [claim("immediate", {}, "pod-data"), after(2_000, scratch)]
+const holdPod = patch("pods", "pod", { metadata: held })
+const noNewClaim = { lasts_ms: 30_000, needsNoWork: true, ends: withDeleted(createdSince(counted(claims, 0))) }
+
+/** Source: pkg/controller/volume/ephemeral/controller.go, v1.36. */
+const ofPods: ReadonlyArray<Situation> = [
+  {
+    name: "A pod has two ephemeral volumes after one of another type",
+    given: [withMixedVolumes],
+    ends: [
+      ...counted(claims, 2),
+      ...counted(claims, 1, { metadata: { name: "pod-logs", annotations: { note: "kept" } } })
+    ]
+  },
+  {
+    name: "The second of a pod's two PVCs is deleted",
+    given: [withMixedVolumes],
+    when: [remove(claims, "pod-logs")],
+    ends: [
+      ...createdBefore(counted(claims, 1)),
+      ...createdSince(counted(claims, 1, { metadata: { name: "pod-logs" } }))
+    ]
+  },
+  {
+    name: "The PVC of a terminating pod is deleted",
+    given: [scratch, holdPod, after(2_000, remove("pods", "pod"))],
+    when: [remove(claims, "pod-data")],
+    ...noNewClaim
+  },
+  ...Object.entries({ "is terminating": [holdPod], "is gone": [] }).map(([says, steps]) => ({
+    name: `A pod ${says} by the time that another PVC frees the name of its ephemeral volume's`,
+    given: [...blocked, ...steps],
+    when: [remove("pods", "pod"), after(2_000, remove(claims, "pod-data"))],
+    ...noNewClaim
+  }))
+]
+
 export const ephemeralVolumeSuite: Suite = {
   ...common,
   component: "ephemeral-volume-controller",
   prefix: "ephemeral",
   subject: "pods",
   groups: {
+    pods: ofPods,
     watches: [
       {
         name: "A pod with an ephemeral volume is added",
@@ -322,7 +440,7 @@ export const ephemeralVolumeSuite: Suite = {
       }).map((situation) => ({ ...situation, needsNoWork: true, ends: hasClaim })),
       {
         name: "Another PVC has the name of an ephemeral volume's, until it is deleted",
-        given: [claim("immediate", {}, "pod-data"), after(2_000, scratch)],
+        given: blocked,
         when: [remove(claims, "pod-data")],
         timeline: never(counted(claims, 1, { metadata: { ownerReferences: [{}] } }), { from_ms: -8_000, until_ms: -1 }),
         ends: hasNewClaim

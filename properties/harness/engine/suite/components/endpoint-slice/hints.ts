@@ -10,6 +10,7 @@ import {
 } from "#properties/harness/engine/suite/components/endpoint-slice/services.ts"
 import { change, createNode, gated, own, setReady } from "#properties/harness/engine/suite/objects.ts"
 import type { Counts } from "#properties/harness/engine/suite/outcomes.ts"
+import { topologyHintsAnnotation, topologyModeAnnotation } from "#model/objects/service/rules.ts"
 
 const placed = [
   pod("web-0", podSpecWith({ nodeName: "worker-1" })),
@@ -32,7 +33,28 @@ const withoutZone = (trafficDistribution: string): Steps => [
   ...podWithAddress("web-0", own("node"), "192.0.2.1")
 ]
 
+const annotated = (annotations: Fields): Steps => [
+  service({ trafficDistribution: "PreferSameZone" }, { annotations }),
+  placed[0]!
+]
+const hintOfFirst = listed(1, { hints: { forZones: only("zone-a") } })
+
 export const hints: ReadonlyArray<Situation> = [
+  ...Object.entries({
+    "topology-mode": topologyModeAnnotation,
+    "topology-aware-hints": topologyHintsAnnotation
+  }).flatMap(([says, key]) => [
+    {
+      name: `The annotation ${says} with the value Disabled leaves the hints of PreferSameZone`,
+      given: annotated({ [key]: "Disabled" }),
+      ends: hintOfFirst
+    },
+    {
+      name: `The annotation ${says} with the value auto overrides PreferSameZone, and one endpoint gets no hint`,
+      given: annotated({ [key]: "auto" }),
+      ends: listed(1, { hints: null })
+    }
+  ]),
   {
     name: "PreferSameZone gives each endpoint a hint for its zone",
     given: preferring("PreferSameZone"),
@@ -61,6 +83,12 @@ export const hints: ReadonlyArray<Situation> = [
     given: preferring("PreferSameNode"),
     when: prefer("PreferSameZone"),
     ends: forZones
+  },
+  {
+    name: "PreferSameZone becomes PreferSameNode",
+    given: preferring("PreferSameZone"),
+    when: prefer("PreferSameNode"),
+    ends: forNodes
   },
   {
     name: "A Service loses its trafficDistribution",

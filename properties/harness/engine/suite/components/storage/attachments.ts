@@ -55,8 +55,8 @@ import { failingUpdates } from "#properties/harness/engine/suite/components/shar
 
 const claims = "persistentvolumeclaims"
 const volumes = "persistentvolumes"
-const a = own("a")
-const b = own("b")
+export const a = own("a")
+export const b = own("b")
 
 const taints = [
   reserved,
@@ -68,32 +68,32 @@ const conditions = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"].ma
 }))
 
 /** It is unreachable from the start, so that the node controller does not update it later. */
-const node = (name: string): SessionStep =>
+export const node = (name: string): SessionStep =>
   create(
     "nodes",
     named(name, { spec: { taints }, status: { conditions } }, { annotations: { [managedByController]: "true" } })
   )
 const claim = (spec: Fields): SessionStep => create(claims, named("data", { spec: { ...claimSpec, ...spec } }))
-const userOn = (nodeName: string): SessionStep => {
+export const userOn = (nodeName: string): SessionStep => {
   const data = { name: "data", persistentVolumeClaim: { claimName: "data" } }
   const main = container({ volumeMounts: [{ name: "data", mountPath: "/data" }] })
   return createPod("pod", podSpecWith({ nodeName, tolerations: [{ operator: "Exists" }], volumes: [data] }, main))
 }
-const deletePod = removeNow("pods", "pod")
-const listedOn = (name: string): Counts =>
+export const deletePod = removeNow("pods", "pod")
+export const listedOn = (name: string): Counts =>
   counted("nodes", 1, { metadata: { name }, status: { volumesAttached: [{}] } })
-const unlisted = [...counted("nodes", 0, { status: { volumesAttached: [{}] } }), ...counted("attachments", 0)]
+export const unlisted = [...counted("nodes", 0, { status: { volumesAttached: [{}] } }), ...counted("attachments", 0)]
 
 export const attachedTo = (...nodes: ReadonlyArray<string>): Counts => [
   ...counted("attachments", nodes.length),
   ...nodes.flatMap((name) => counted("attachments", 1, { node: name }))
 ]
 /** Whether a volume stays attached is left open if its pod has lost its Node, its PVC or its PersistentVolume. */
-const movesNowhere = { needsNoWork: true, ends: withDeleted(counted("attachments", 0, { node: { $not: a } })) }
+export const movesNowhere = { needsNoWork: true, ends: withDeleted(counted("attachments", 0, { node: { $not: a } })) }
 
-const provisioned = claim({ storageClassName: "immediate" })
-const attached = [node(a), provisioned, after(5_000, userOn(a))]
-const stillMounted = [
+export const provisioned = claim({ storageClassName: "immediate" })
+export const attached = [node(a), provisioned, after(5_000, userOn(a))]
+export const stillMounted = [
   ...attached,
   after(10_000, kept("node", get("nodes", a))),
   patchStatus("nodes", a, { volumesInUse: ["{{node.status.volumesAttached.0.name}}"] }),
@@ -156,7 +156,7 @@ const ofProvisionedVolume: ReadonlyArray<Situation> = [
   }
 ]
 
-const volumeName = own("volume")
+export const volumeName = own("volume")
 /** No driver serves the volume, so its VolumeAttachment stays as the controller has created it. */
 const volume = (rest: Fields = {}): SessionStep => {
   const csi = { driver: "absent.plimsoll.test", volumeHandle: volumeName }
@@ -164,8 +164,8 @@ const volume = (rest: Fields = {}): SessionStep => {
   return create(volumes, named(volumeName, { spec }))
 }
 const staticClaim = claim({ storageClassName: "", volumeName })
-const bound = [volume(), staticClaim]
-const withUser = (...steps: Steps): Steps => [node(a), ...steps, after(2_000, userOn(a))]
+export const bound = [volume(), staticClaim]
+export const withUser = (...steps: Steps): Steps => [node(a), ...steps, after(2_000, userOn(a))]
 
 const attachment: WatchedObject = {
   says: "A VolumeAttachment that waits for its driver",
@@ -299,7 +299,7 @@ const reversals: ReadonlyArray<Situation> = [
 /** Cases share a cluster only if their watches expire at the same time. */
 const change_ms = 25_000
 
-const atSharedTime = (situation: Situation): Situation => ({
+export const atSharedTime = (situation: Situation): Situation => ({
   ...situation,
   when: later(change_ms - changeOf_ms(situation, 0), situation.when!)
 })
@@ -317,11 +317,11 @@ export const withoutKubelets: ReadonlyArray<Situation> = [
     .map((missed) => withOutcomeUnderFault({ ...missed, family: "expired-watches" }))
 ]
 
-const csiDriver = (attachRequired: boolean, name = "driver"): SessionStep =>
+export const csiDriver = (attachRequired: boolean, name = "driver"): SessionStep =>
   create("csidrivers", named(own(name), { spec: { attachRequired } }))
 
 /** The driver does not run, so a VolumeAttachment stays unattached. */
-const ofOwnDriver = [
+export const ofOwnDriver = [
   node(a),
   create(
     volumes,

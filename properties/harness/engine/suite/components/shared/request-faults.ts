@@ -1,0 +1,33 @@
+/** Faults that hit the first request of one kind after a case's change. */
+import { type CaseFault, caseId } from "#properties/harness/engine/suite/case.ts"
+import { controllerManager } from "#properties/harness/engine/suite/objects.ts"
+import { lead_ms } from "#properties/harness/engine/suite/watch-faults.ts"
+
+type RequestFault = CaseFault & { readonly type: "request.fail" }
+type Verb = NonNullable<RequestFault["verb"]>
+
+/** By default one request fails. One for a cluster-scoped object may belong to any case of the run. */
+export const failing = (verb: Verb, resource: string, rest: Partial<RequestFault> = {}): RequestFault => ({
+  type: "request.fail",
+  at_ms: -lead_ms,
+  process: controllerManager,
+  verb,
+  resource,
+  nth: 1,
+  outcome: "error",
+  duration_ms: 0,
+  ...rest
+})
+
+export const failingInCase: typeof failing = (verb, resource, rest) =>
+  failing(verb, resource, { namespace: caseId, ...rest })
+
+/** A user can change the object between the controller's decision and its request. */
+export const stalling = { outcome: "stall", duration_ms: 6_000 } as const
+
+export const restart = (restart_ms = 2_000): CaseFault => ({
+  type: "process.crash",
+  at_ms: -lead_ms,
+  process: controllerManager,
+  restart_ms
+})
