@@ -12,7 +12,7 @@ export type GroundTruth = (revision: number, change: StoreChange) => {
   readonly chart: string
   readonly entity: string
   readonly event: Event
-  readonly state: StateValue
+  readonly state: StateValue | undefined
 } | undefined
 
 export class Lines {
@@ -31,7 +31,7 @@ export class Lines {
     this.#groundTruth = groundTruth
   }
 
-  wrote(actor: string, clock_ms: number, chart: string, entity: string, event: Event, state: StateValue): void {
+  wrote(actor: string, clock_ms: number, chart: string, entity: string, event: Event, state?: StateValue): void {
     if (this.#listen === undefined) return
     const kernel = this.#kernel
     kernel.wroteLine(actor)
@@ -39,6 +39,9 @@ export class Lines {
     const at_ms = Math.floor(kernel.now_us / 1_000)
     const { cause } = kernel
     kernel.cause = seq
+    if (state === undefined) {
+      return this.#listen({ seq, at_ms, clock_ms, actor, chart, entity, event, ...(cause !== noCause && { cause }) })
+    }
     this.#listen(cause === noCause ? { seq, at_ms, clock_ms, actor, chart, entity, event, state }
       : { seq, at_ms, clock_ms, actor, chart, entity, event, state, cause })
   }

@@ -21,14 +21,15 @@ import type { charts as leaseCharts } from "#model/leader-election.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import { contentFinalizer } from "#model/objects/namespace.ts"
 import { ownValue } from "#model/objects/own.ts"
-import type { PodPhase } from "#model/objects/pod.ts"
+import type { Pod, PodPhase } from "#model/objects/pod.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import type { charts as podCharts } from "#model/pod.ts"
 
 type StateValue = string | { readonly [region: string]: string }
 export interface ChartState {
   readonly chart: string
-  readonly state: StateValue
+  /** Undefined if the object does not show it. */
+  readonly state: StateValue | undefined
 }
 type Charts = typeof podCharts & typeof replicaSetCharts & typeof deploymentCharts & typeof jobCharts
   & typeof namespaceCharts & typeof nodeCharts & typeof sliceCharts & typeof budgetCharts & typeof quotaCharts
@@ -116,6 +117,10 @@ const byKind: { readonly [K in ApiObject["kind"]]?: ChartMapping<K> } = {
 
 export const stateOf = (object: ApiObject, isRemoved: boolean): ChartState => {
   const life = isRemoved ? "removed" : object.metadata.deletionTimestamp === undefined ? "live" : "terminating"
+  // With a phase such as Unknown, the statechart stays in the phase that the pod had before.
+  if (object.kind === "Pod" && !Object.hasOwn(phases, (object as Pod).status.phase)) {
+    return { chart: "pod.pod", state: undefined }
+  }
   const own = (isKind(object, object.kind) ? byKind[object.kind] : undefined) as
     ChartMapping<ApiObject["kind"]> | undefined
   return own === undefined ? { chart: "api-server.object", state: life }

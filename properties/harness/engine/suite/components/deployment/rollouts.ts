@@ -41,9 +41,11 @@ import {
 import {
   change,
   counted,
+  createNode,
   gated,
   manual,
   neverReady,
+  own,
   patchStatus,
   removeNow,
   renamed,
@@ -267,6 +269,21 @@ export const rollouts: ReadonlyArray<Situation> = [
     ],
     timeline: never(setOf("web:2", 2), { until_ms: 13_000 }),
     ends: rolledOut(2, "web:2")
+  },
+  {
+    name: "Recreate waits for an old pod in the phase Unknown",
+    given: [
+      createNode(own("idle")),
+      deployment({ replicas: 1, ...recreate }, podSpecWith({ nodeName: own("idle") })),
+      after(8_000, webPods),
+      patchStatus("pods", nthPod(0), { phase: "Unknown" })
+    ],
+    when: [
+      edit({ template: { spec: { nodeName: null, containers: [container({ image: "web:2" })] } } }),
+      after(15_000, removeNow("pods", nthPod(0)))
+    ],
+    timeline: never(setOf("web:2", 1), { until_ms: 14_000 }),
+    ends: setOf("web:2", 1)
   },
   {
     name: "A new Deployment with Recreate waits for adopted pods that were never ready",
