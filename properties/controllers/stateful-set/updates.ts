@@ -16,6 +16,9 @@ import { about, always, eventually, type Property } from "#properties/framework/
 /** The pod's ControllerRevision has been deleted, so its template is unknown. */
 const revisionDeleted = { name: "revision-deleted" }
 
+/** The controller takes a reference in another apiVersion for its own, but never edits it (matchesRef, v1.36). */
+const olderReference = { name: "reference-in-older-version" }
+
 const ordinalsOf = (set: StatefulSet): ReadonlyArray<number> =>
   Array.from({ length: set.spec.replicas ?? 1 }, (_, i) => startOf(set) + i)
 const isHealthy = (pod: Pod | undefined): boolean => pod !== undefined && isUp(pod) && !hasDeletionTimestamp(pod)
@@ -79,17 +82,22 @@ const claimsFollowPolicy = eventually({
   check: (set, { now }) => {
     const { metadata: { namespace, uid }, spec } = set
     const { whenDeleted = "Retain" } = spec.persistentVolumeClaimRetentionPolicy ?? {}
+    let hasOlderReference = false
     for (const pod of now.pods.by("owner", uid).filter(isHealthy)) {
       for (const { metadata } of spec.volumeClaimTemplates!) {
         const key = `${namespace}/${metadata?.name}-${pod.metadata.name}`
         const claim = now.persistentvolumeclaims.named(key)
         const owner = claim && controllerOf(claim)?.uid
         if (claim === undefined || (owner ?? uid) !== uid || (owner === uid) === (whenDeleted === "Delete")) continue
+        if (claim.metadata.ownerReferences?.some((one) => one.uid === uid && one.apiVersion !== "apps/v1")) {
+          hasOlderReference = true
+          continue
+        }
         return about([set, claim],
           `${owner === uid ? "owns" : "does not own"} ${claim.metadata.name}, but whenDeleted is ${whenDeleted}`)
       }
     }
-    return true
+    return hasOlderReference ? olderReference : true
   }
 })
 

@@ -27,6 +27,22 @@ it("a missing pod is known only if the last sync can have found a scaled-down po
   expect(scaledAt(10_000, new Outcomes())).toContain("has no pod db-0")
 })
 
+it("a claim's reference may stay without controller only if it has an older apiVersion", () => {
+  const status = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] }
+  const referringIn = (apiVersion) =>
+    new Outcomes()
+      .put(
+        0,
+        "persistentvolumeclaims",
+        claim({ ownerReferences: [{ apiVersion, kind: "StatefulSet", name: "db", uid: "db" }] })
+      )
+      .put(20_000, "statefulsets", statefulSet({ whenDeleted: "Delete" }))
+      .put(20_000, "pods", objectOf("Pod", "db-0", { status }, ownedBy("StatefulSet", "db")))
+      .check("stateful-set.claims-follow-retention-policy")
+  expect(referringIn("apps/v1beta2")).toBe("reference-in-older-version")
+  expect(referringIn("apps/v1")).toContain("does not own data-db-0")
+})
+
 it("a claim without its owner is known only if the last sync can have found another owner", () => {
   const status = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] }
   const createdAt = (at_ms) =>

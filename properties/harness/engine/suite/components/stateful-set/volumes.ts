@@ -283,6 +283,15 @@ export const volumes: ReadonlyArray<Situation> = [
     ]
   },
   {
+    name: "A PVC that names its StatefulSet in an older API version gets no second reference",
+    given: [
+      kept("set", set({ replicas: 0, ...deletingAll })),
+      firstClaim({ ownerReferences: [ownerReference("set", { apiVersion: "apps/v1beta2" })] })
+    ],
+    when: [edit({ replicas: 1 })],
+    ends: [...countedItems(claims, "metadata.ownerReferences", 1), ...withStatus({ readyReplicas: 1 })]
+  },
+  {
     name: "The request that gives a PVC to its StatefulSet fails once",
     given: [set({ replicas: 1, ...withClaims() })],
     when: [retain({ whenDeleted: "Delete" })],
