@@ -53,6 +53,7 @@ export const censusOf = ({ object: set, owned, view, wall_ms }: SyncInput, hash:
     return { node: name, pods: own, eligibility: node === undefined ? "deleted" as const : eligibilityOf(set, node) }
   })
   return { set, slots, isUpdated: (pod) => isUpdated(set, hash, pod),
+    isOfRevision: ({ metadata }) => metadata.labels?.[revisionLabel] === hash,
     isAvailable: (pod) => availableIn_ms(pod, set.spec.minReadySeconds, wall_ms) <= 0 }
 }
 

@@ -18,6 +18,8 @@ export interface Census {
   readonly set: DaemonSet
   readonly slots: ReadonlyArray<Slot>
   readonly isUpdated: (pod: Pod) => boolean
+  /** podsShouldBeOnNode compares only the hash, without the template's generation. */
+  readonly isOfRevision: (pod: Pod) => boolean
   readonly isAvailable: (pod: Pod) => boolean
 }
 export interface Changes {
@@ -32,8 +34,8 @@ const limitOf = ({ spec: { updateStrategy } }: DaemonSet, limit: "maxSurge" | "m
   updateStrategy.type === "RollingUpdate" ? scaled(updateStrategy.rollingUpdate?.[limit], nodes, "up") : 0
 
 /** During a surge a node keeps one old and one new pod, until the new one is available or the old one is not ready. */
-const surplusOfSurge = ({ isAvailable, isUpdated }: Census, running: ReadonlyArray<Pod>): ReadonlyArray<Pod> => {
-  const [updated, old] = [running.find(isUpdated), running.find((pod) => !isUpdated(pod))]
+const surplusOfSurge = ({ isAvailable, isOfRevision }: Census, running: ReadonlyArray<Pod>): ReadonlyArray<Pod> => {
+  const [updated, old] = [running.find(isOfRevision), running.find((pod) => !isOfRevision(pod))]
   const isReplaced = updated !== undefined && old !== undefined && (!isReady(old) || isAvailable(updated))
   return running.filter((pod) => pod !== updated && (pod !== old || isReplaced))
 }

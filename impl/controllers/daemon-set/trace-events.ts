@@ -8,7 +8,7 @@ import { millisOf } from "#model/objects/time.ts"
 
 const fits = { run: "eligible", keep: "tolerated", none: "excluded" } as const
 
-const viewOf = ({ isAvailable, isUpdated, set: { spec, status }, slots }: Census): DaemonSetView => ({
+const viewOf = ({ isAvailable, isOfRevision, isUpdated, set: { spec, status }, slots }: Census): DaemonSetView => ({
   observedGeneration: status.observedGeneration ?? 0,
   updateStrategy: spec.updateStrategy.type === "OnDelete" ? "OnDelete" : "RollingUpdate",
   maxSurge: spec.updateStrategy.rollingUpdate?.maxSurge ?? 0,
@@ -26,7 +26,8 @@ const viewOf = ({ isAvailable, isUpdated, set: { spec, status }, slots }: Census
       isReady: isReady(pod),
       isAvailable: isAvailable(pod),
       isTerminating: pod.metadata.deletionTimestamp !== undefined,
-      isUpdated: isUpdated(pod)
+      isUpdated: isUpdated(pod),
+      ...(isUpdated(pod) && !isOfRevision(pod) && { lacksHash: true })
     }))
   )
 })

@@ -54,6 +54,7 @@ export const terms = {
   active: "The pod is live, and has neither Succeeded nor Failed.",
   available: "The pod has been Ready for minReadySeconds.",
   outdated: "Neither the pod's controller-revision-hash nor its template generation is current, so isUpdated is false.",
+  "has the hash": "The pod's controller-revision-hash is current, so isUpdated is true and lacksHash is absent.",
   precedes: "A bound pod precedes an unbound one, then an older one a younger one, then the lower name the higher.",
   "the node": "The node of the DaemonSet that event.node names.",
   "the pod": "The pod of the DaemonSet that event.pod names."
@@ -63,6 +64,7 @@ const noNode: Placement = { fit: "deleted", pods: [], live: [], active: [] }
 const nodeNamed = (view: DaemonSetView, name: string): Placement => summaryOf(view).nodes.get(name) ?? noNode
 const podNamed = (view: DaemonSetView, name: string): DaemonPod | undefined => summaryOf(view).pods.get(name)
 const keepsPods = ({ fit }: Placement): boolean => fit === "eligible" || fit === "tolerated"
+const hasHash = (pod: DaemonPod): boolean => pod.isUpdated && pod.lacksHash !== true
 const hasOnlyOutdatedPod = ({ live }: Placement): boolean => live.length === 1 && !live[0]!.isUpdated
 const isServedByOutdatedPod = (node: Placement): boolean => hasOnlyOutdatedPod(node) && node.live[0]!.isAvailable
 
@@ -179,29 +181,29 @@ export const backOffsAfter = (decision: Decision, { clock_ms, pod }: Deletion): 
 export const duplicateDeletion: Rule<Decision, Deletion> = {
   applies: ofPod(
     "the pod is active on a node that keeps its pod, and another active pod precedes it there; with maxSurge, " +
-      "both are outdated or neither is",
+      "each has the hash or neither does",
     (pod, node, { view }) =>
       keepsPods(node) &&
       node.active.includes(pod) &&
-      node.active.find((other) => !summaryOf(view).allowsSurge || other.isUpdated === pod.isUpdated) !== pod
+      node.active.find((other) => !summaryOf(view).allowsSurge || hasHash(other) === hasHash(pod)) !== pod
   ),
   isChosenOnce
 }
 
 export const supersededDeletion: Rule<Decision, Deletion> = {
   applies: ofPod(
-    "maxSurge is positive, and the pod is active and outdated on a node that keeps its pod, beside an active pod " +
-      "that is not outdated",
+    "maxSurge is positive, and the pod is active without the hash on a node that keeps its pod, beside an active pod " +
+      "that has the hash",
     (pod, node, { view }) =>
       summaryOf(view).allowsSurge &&
       keepsPods(node) &&
-      !pod.isUpdated &&
+      !hasHash(pod) &&
       node.active.includes(pod) &&
-      node.active.some((other) => other.isUpdated)
+      node.active.some(hasHash)
   ),
   hasAvailableSuccessor: ofPod(
     "the first such pod is available, or the pod is not Ready",
-    (pod, { active }) => active.find((other) => other.isUpdated)?.isAvailable === true || !pod.isReady
+    (pod, { active }) => active.find(hasHash)?.isAvailable === true || !pod.isReady
   ),
   isChosenOnce
 }

@@ -88,6 +88,8 @@ export const viewOf = ({ hash, nodes, pods, set, wall_ms }: Observed): DaemonSet
   pods: pods.flatMap((pod) => {
     const node = targetOf(pod)
     if (node === undefined) return []
+    const isCurrent = isUpdated(set, hash, pod)
+    const lacksHash = isCurrent && hash !== undefined && pod.metadata.labels?.["controller-revision-hash"] !== hash
     return {
       name: pod.metadata.name,
       node,
@@ -97,7 +99,8 @@ export const viewOf = ({ hash, nodes, pods, set, wall_ms }: Observed): DaemonSet
       isReady: isReady(pod),
       isAvailable: isAvailable(pod, set.spec.minReadySeconds, wall_ms),
       isTerminating: hasDeletionTimestamp(pod),
-      isUpdated: isUpdated(set, hash, pod)
+      isUpdated: isCurrent,
+      ...(lacksHash && { lacksHash })
     }
   })
 })

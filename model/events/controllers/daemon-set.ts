@@ -14,7 +14,9 @@ const Pod = Schema.Struct({
   isReady: Schema.Boolean,
   isAvailable: Schema.Boolean,
   isTerminating: Schema.Boolean,
-  isUpdated: Schema.Boolean
+  isUpdated: Schema.Boolean,
+  /** Present if only its template generation is current, and its controller-revision-hash is not. */
+  lacksHash: Schema.optionalKey(Schema.Literal(true))
 })
 
 const View = Schema.Struct({

@@ -2,6 +2,7 @@
 import { after, nthPod, podSpecWith, remove } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation } from "#properties/harness/engine/suite/case.ts"
 import {
+  a,
   pods,
   resource,
   rolling,
@@ -18,7 +19,16 @@ import {
   webPods,
   withImage
 } from "#properties/harness/engine/suite/components/shared/workloads.ts"
-import { change, counted, own, patchStatus, slowToStop } from "#properties/harness/engine/suite/objects.ts"
+import {
+  change,
+  counted,
+  neverReady,
+  own,
+  patchStatus,
+  podOf,
+  relabel,
+  slowToStop
+} from "#properties/harness/engine/suite/objects.ts"
 import { createdBefore, sometime } from "#properties/harness/engine/suite/outcomes.ts"
 
 const surging = set(rolling(1, 0))
@@ -43,6 +53,15 @@ export const surges: ReadonlyArray<Situation> = [
     given: [set(rolling(2, 0)), after(8_000, rollOut(brokenImage))],
     when: [change(resource, "web", rolling(1, 0))],
     ends: [...createdBefore(livePods(4)), ...withStatus({ observedGeneration: 3 })]
+  },
+  {
+    name: "With a surge, a ready pod without a hash stays beside a pod of its generation that is not ready",
+    given: [set(rolling(1, 0), neverReady)],
+    when: [
+      podOf("other", "legacy", podSpecWith({ nodeName: a })),
+      after(8_000, relabel("pods", "legacy", { app: "web", "pod-template-generation": "1" }))
+    ],
+    ends: [...livePods(3), ...counted("pods", 1, { metadata: { name: "legacy", ownerReferences: [{}] } })]
   },
   // Kubernetes goes on only when the pod garbage collector has deleted the pod.
   ...Object.entries({ "a ready": ready, "a pending": { phase: "Pending" } }).map(([says, status]) => ({
