@@ -41,7 +41,7 @@ import {
   needlessRestart,
   retiredIds
 } from "#properties/harness/engine/suite/components/shared/covered.ts"
-import { failingUpdates } from "#properties/harness/engine/suite/components/shared/failing-requests.ts"
+import { failingUpdates } from "#properties/harness/engine/suite/components/shared/request-faults.ts"
 import { creations, livePods, withoutOwner } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   controllerManager,

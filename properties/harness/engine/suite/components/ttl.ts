@@ -12,7 +12,7 @@ import {
   remove
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Suite } from "#properties/harness/engine/suite/case.ts"
-import { failingRead } from "#properties/harness/engine/suite/components/shared/failing-requests.ts"
+import { failingRead } from "#properties/harness/engine/suite/components/shared/request-faults.ts"
 import { touch } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   change,

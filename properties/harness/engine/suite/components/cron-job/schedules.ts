@@ -19,7 +19,7 @@ import {
   suspendedAfter,
   withStatus
 } from "#properties/harness/engine/suite/components/cron-job/steps.ts"
-import { failingRead } from "#properties/harness/engine/suite/components/shared/failing-requests.ts"
+import { failingRead } from "#properties/harness/engine/suite/components/shared/request-faults.ts"
 import { quotaOf } from "#properties/harness/engine/suite/components/shared/workloads.ts"
 import {
   change,

@@ -11,7 +11,7 @@ import {
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation } from "#properties/harness/engine/suite/case.ts"
 import { resource, rollOut, set, withStatus } from "#properties/harness/engine/suite/components/daemon-set/steps.ts"
-import { failingRead } from "#properties/harness/engine/suite/components/shared/failing-requests.ts"
+import { failingRead } from "#properties/harness/engine/suite/components/shared/request-faults.ts"
 import {
   dataWith,
   findRevisions,

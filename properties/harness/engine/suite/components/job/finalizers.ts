@@ -44,7 +44,7 @@ import {
   running
 } from "#properties/harness/engine/suite/objects.ts"
 import { createdBefore } from "#properties/harness/engine/suite/outcomes.ts"
-import { failingUpdates } from "#properties/harness/engine/suite/components/shared/failing-requests.ts"
+import { failingUpdates } from "#properties/harness/engine/suite/components/shared/request-faults.ts"
 import { heldWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 
 const leftOver = { finalizers: [trackingFinalizer] }

@@ -22,6 +22,18 @@ export const failing = (verb: Verb, resource: string, rest: Partial<RequestFault
 export const failingInCase: typeof failing = (verb, resource, rest) =>
   failing(verb, resource, { namespace: caseId, ...rest })
 
+/** The first read of one object after the change fails. A controller makes such a read to check its cache. */
+export const failingRead = (resource: string): CaseFault => failingInCase("get", resource)
+
+/** Updates and patches fail from the first one after the change. Those of Nodes fail for every case of the run. */
+export const failingUpdates = (
+  resource: "pods" | "jobs/status" | "nodes/status",
+  duration_ms: number
+): ReadonlyArray<CaseFault> =>
+  (["update", "patch"] as const).map((verb) =>
+    (resource === "nodes/status" ? failing : failingInCase)(verb, resource, { duration_ms })
+  )
+
 /** A user can change the object between the controller's decision and its request. */
 export const stalling = { outcome: "stall", duration_ms: 6_000 } as const
 

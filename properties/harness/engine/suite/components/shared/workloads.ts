@@ -15,10 +15,9 @@ import {
   workload
 } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { CaseFault, Write } from "#properties/harness/engine/suite/case.ts"
-import { controllerManager, counted, podOf } from "#properties/harness/engine/suite/objects.ts"
+import { counted, podOf } from "#properties/harness/engine/suite/objects.ts"
 import { type Counts, createdSince, withDeleted } from "#properties/harness/engine/suite/outcomes.ts"
-import { failingRead } from "#properties/harness/engine/suite/components/shared/failing-requests.ts"
-import { lead_ms } from "#properties/harness/engine/suite/watch-faults.ts"
+import { failingInCase, restart } from "#properties/harness/engine/suite/components/shared/request-faults.ts"
 
 export const webPod = (name: string, spec?: Fields, metadata?: Fields): SessionStep =>
   podOf("web", name, spec, metadata)
@@ -102,13 +101,9 @@ export const failing = (
   resource: string,
   duration_ms = 0
 ): ReadonlyArray<CaseFault> =>
-  (verb === "update" ? (["update", "patch"] as const) : [verb]).map((one) => ({
-    ...failingRead(resource),
-    verb: one,
-    duration_ms
-  }))
+  (verb === "update" ? (["update", "patch"] as const) : [verb]).map((one) =>
+    failingInCase(one, resource, { duration_ms })
+  )
 
 /** The next process finds the change in its first lists. */
-export const downAtChange: ReadonlyArray<CaseFault> = [
-  { type: "process.crash", at_ms: -lead_ms, process: controllerManager, restart_ms: 2_000 }
-]
+export const downAtChange: ReadonlyArray<CaseFault> = [restart()]

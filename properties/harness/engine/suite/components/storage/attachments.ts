@@ -51,7 +51,7 @@ import {
 } from "#properties/harness/engine/suite/watched-objects.ts"
 import { expiredWatch, missedByWatch } from "#properties/harness/engine/suite/watch-faults.ts"
 import { managedByController, outOfService } from "#model/objects/volume-constants.ts"
-import { failingUpdates } from "#properties/harness/engine/suite/components/shared/failing-requests.ts"
+import { failingUpdates } from "#properties/harness/engine/suite/components/shared/request-faults.ts"
 
 const claims = "persistentvolumeclaims"
 const volumes = "persistentvolumes"
