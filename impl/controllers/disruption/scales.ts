@@ -3,6 +3,8 @@
  * Source: pkg/controller/disruption/disruption.go getExpectedScale, finders, v1.36.
  * Deviates: The scale of a StatefulSet or a ReplicationController is read from the API server. Kubernetes tries its
  * informer cache first.
+ * Deviates: The disruption controller cannot read the scale of a custom resource. A PodDisruptionBudget that needs that
+ * scale allows no eviction.
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
