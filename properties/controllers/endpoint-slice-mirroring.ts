@@ -7,6 +7,7 @@ import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"
 import { type Endpoints, managedByLabel, mirroringManager, serviceNameLabel } from "#model/objects/endpoints.ts"
 import { equal } from "#model/objects/equality.ts"
 import { beginsDeletion, writersAndFaults } from "#properties/controller/decisions.ts"
+import { isNamespaceTerminating, namespaceTerminating } from "#properties/framework/obstacles/creation.ts"
 import { eventually, type Property, sometimes } from "#properties/framework/property.ts"
 import { cachedComponent } from "#properties/framework/specification/cached.ts"
 import { allowed, prompt, settled } from "#properties/framework/specification/checks.ts"
@@ -48,7 +49,12 @@ const mirroringController = cachedComponent<View, Write>({
   madeFor: ({ slice, verb }, { previous }) => {
     const isCopy = verb !== "delete" && !equal(slice.endpoints, (previous as EndpointSlice | undefined)?.endpoints)
     return isCopy && isMirror(slice) ? sourceKeyOf(slice) : undefined
-  }
+  },
+  // The controller takes a creation that a terminating namespace refuses for done (reconciler.go finalize, v1.36).
+  waits: (history) => (endpoints) =>
+    isNamespaceTerminating(history, (endpoints as Endpoints).metadata.namespace)
+      ? [{ exemption: namespaceTerminating, until_ms: Infinity }]
+      : []
 })
 
 export const properties: ReadonlyArray<Property> = [
