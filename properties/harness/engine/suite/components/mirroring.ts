@@ -195,7 +195,8 @@ const changes: ReadonlyArray<Situation> = [
   })),
   {
     name: "A Service with Endpoints of a user loses its selector",
-    given: [service({ selector: labelled("db") }), endpoints],
+    // The Endpoints controller would write the Endpoints of any other type of Service.
+    given: [service({ type: "ExternalName", externalName: "db.example.com", selector: labelled("db") }), endpoints],
     when: [change("services", "db", { selector: null })],
     ends: mirrors()
   },
