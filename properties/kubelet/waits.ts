@@ -103,13 +103,13 @@ export class Waits {
       ...postStartWaits(history, run, containerOf(pod, run.name)?.lifecycle?.postStart),
       ...sigtermWaits(history, run)
     ])
-    const waits = [...this.#pulls.waitsOf(pod), ...ofRuns.filter(({ from_ms }) => from_ms >= started_ms)]
+    const [terminated_ms = Infinity] = this.#terminations_ms(pod)
+    const waits = [...this.#pulls.waitsOf(pod, terminated_ms), ...ofRuns.filter(({ from_ms }) => from_ms >= started_ms)]
     for (const run of runs) {
       for (const hook of restartHookWaits(history, pod, run, waits)) {
         waits.push(hook, ...failedStopWaits(history, pod, [run], hook.from_ms))
       }
     }
-    const [terminated_ms = Infinity] = this.#terminations_ms(pod)
     return waits
       .filter(({ from_ms }) => from_ms < terminated_ms)
       .map((wait) => ({ ...wait, to_ms: Math.min(wait.to_ms, terminated_ms) }))

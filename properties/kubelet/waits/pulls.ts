@@ -72,12 +72,12 @@ export class Pulls {
     return pull === undefined || pull.from_ms < kubeletStart_ms(this.#history, machine) ? Infinity : pull.to_ms
   }
 
-  /** The last pull of the machine that ends between these times, or is in progress. */
-  #lastPull(machine: string, since_ms: number, until_ms: number): ReadonlyArray<Wait> {
+  /** The last pull of the machine that begins before `before_ms`, and ends between these times or is in progress. */
+  #lastPull(machine: string, since_ms: number, until_ms: number, before_ms: number): ReadonlyArray<Wait> {
     const outages = this.#history.processes.periods(`container-runtime/${machine}`, "over")
     let last: Wait | undefined
     for (const { from_ms, to_ms } of this.#pulls.get(machine) ?? []) {
-      if (from_ms > until_ms) break
+      if (from_ms > until_ms || from_ms >= before_ms) break
       const failure = outages.find((outage) => outage.from_ms >= from_ms)
       const end_ms = Math.min(to_ms, until_ms, failure?.from_ms ?? Infinity)
       if (end_ms >= (last?.to_ms ?? since_ms)) last = { kind: "pull", from_ms, to_ms: end_ms }
@@ -85,7 +85,7 @@ export class Pulls {
     return last === undefined ? [] : [last]
   }
 
-  #waitsFor(pod: Pod, { image, imagePullPolicy, name }: Container): ReadonlyArray<Wait> {
+  #waitsFor(pod: Pod, { image, imagePullPolicy, name }: Container, before_ms: number): ReadonlyArray<Wait> {
     const machine = pod.spec.nodeName!
     const runs = this.#history.part(Runs).ofPod(pod.metadata.uid, name)
     const versions = this.#history.now.pods.versions(pod.metadata.uid)
@@ -96,7 +96,7 @@ export class Pulls {
       const lacksImage = [...new Set(images.slice(oldest))].some(
         (wanted) => this.#arrived_ms(machine, wanted) >= since_ms
       )
-      return imagePullPolicy === "Always" || lacksImage ? this.#lastPull(machine, since_ms, until_ms) : []
+      return imagePullPolicy === "Always" || lacksImage ? this.#lastPull(machine, since_ms, until_ms, before_ms) : []
     }
 
     const first_ms = versions[0]?.at_ms ?? 0
@@ -130,10 +130,10 @@ export class Pulls {
     })
   }
 
-  /** The pulls during which a container of the pod lacked both a running instance and its image. */
-  waitsOf(pod: Pod): ReadonlyArray<Wait> {
+  /** The pulls before `before_ms` during which a container of the pod lacked both a running instance and its image. */
+  waitsOf(pod: Pod, before_ms = Infinity): ReadonlyArray<Wait> {
     return [...containersOf(pod.spec), ...(pod.spec.ephemeralContainers ?? [])].flatMap((container) =>
-      container.imagePullPolicy === "Never" ? [] : this.#waitsFor(pod, container)
+      container.imagePullPolicy === "Never" ? [] : this.#waitsFor(pod, container, before_ms)
     )
   }
 }
