@@ -144,23 +144,27 @@ const isAlone = (pod: Pod | undefined): boolean => pod !== undefined && isPlain(
 const waitsForBackOff = always("container-runtime.restart-backoff-respected",
   "container restarts back off for 10, 20, 40, … up to 300 s", [50], (history) => {
     const kubelets = history.part(Kubelets)
-    history.part(Runs)
+    const runs = history.part(Runs)
     const backOffs = new ByActor<BackOff>()
-    return ({ actor, clock_ms, event }) => {
+    return ({ actor, clock_ms, entity, event }) => {
       if (event.type !== "container.started") return undefined
       const { admitted } = kubelets.worker(actor, event.podUid) ?? {}
-      const one = backOffs.get(event.podUid, event.name)
+      // Each image of a container has its own back-off (GetBackoffKey, v1.36).
+      const { image } = runs.get(entity)!.created.event
+      const key = `${event.name} ${image}`
+      const one = backOffs.get(event.podUid, key)
       const before = predecessorOf(history, event)
       const finished_ms = before?.exits.at(-1)?.event.finished_ms
       if (one === undefined || admitted === undefined || one.admitted !== admitted || finished_ms === undefined) {
-        return void backOffs.set(event.podUid, event.name, { admitted, delay_ms: 0, decided_ms: clock_ms })
+        return void backOffs.set(event.podUid, key, { admitted, delay_ms: 0, decided_ms: clock_ms })
       }
       // After a kill for a probe, the backoff counts from the previous exit.
       if (wasKilledAlone(history, before!)) return killedByKubelet
       const wait_ms = finished_ms - one.decided_ms > crashLoopReset_ms ? 0 : one.delay_ms
       const late_ms = clock_ms - finished_ms - wait_ms
-      const isPrompt = history.faultFree.isSinceStart && isAlone(history.now.pods.get(event.podUid))
-      backOffs.set(event.podUid, event.name, {
+      const hasOneImage = runs.started(event.podUid, event.name).every(({ created }) => created.event.image === image)
+      const isPrompt = history.faultFree.isSinceStart && hasOneImage && isAlone(history.now.pods.get(event.podUid))
+      backOffs.set(event.podUid, key, {
         admitted, delay_ms: Math.min(Math.max(2 * wait_ms, crashLoopBackOff_ms), crashLoopBackOff_max_ms),
         decided_ms: Math.max(finished_ms + wait_ms, isPrompt ? clock_ms - prompt_ms : 0)
       })

@@ -45,6 +45,14 @@ it("a deletion waits for a postStart hook, but not for one that has ended", () =
   expect(violates("kubelet.grace-period-enforced", replaced(events.lines, '"seconds":29', '"seconds":1'))).toBe(true)
 })
 
+it("a container restarts during its back-off only with a new image", () => {
+  const newImage = patch("pods", "p", { spec: { containers: [{ name: "main", image: "crasher:2" }] } }, strategic)
+  const p = withMain({ image: "crasher:1", args: ["--run-ms=100"] })
+  const { lines } = runOf({ p }, 60_000, [], [session(30_000, newImage)])
+  const id = "container-runtime.restart-backoff-respected"
+  expect([violates(id, lines), violates(id, replaced(lines, "crasher:2", "crasher:1"))]).toEqual([false, true])
+})
+
 it("a deletion waits for a pull, but not without one", () => {
   const pods = Object.fromEntries([1, 2, 3, 4, 5, 6, 7, 8].map((tag) => [`p${tag}`, podOf(`web:${tag}`)]))
   const deletions = Object.keys(pods).map((name) => ({ at_ms: 6_500, type: "pod.delete", name }))
