@@ -173,6 +173,19 @@ it("a running pod that stays Pending is known only while its container's postSta
   expect(pending("c1")).toContain("has phase Pending")
 })
 
+it("a removed pod's container is known to run only while its postStart hook may not return", () => {
+  const lifecycle = { postStart: { exec: { command: ["get", "/"] } } }
+  const identity = { podUid: "web", namespace: "default", pod: "web", name: "main" }
+  const spec = { nodeName: "one", containers: [{ name: "main", lifecycle }] }
+  const pod = objectOf("Pod", "web", { spec, status: {} })
+  const removed = (program) => new Outcomes().put(0, "pods", pod)
+    .event(0, "container-runtime/one", { type: "container.created", ...identity, program }, "c1")
+    .event(0, "container-runtime/one", { type: "container.started", ...identity }, "c1")
+    .drop(1_000, "pods", pod).check("kubelet.no-orphaned-containers")
+  expect(removed({ kind: "server", hangAfter_ms: 0 })).toBe("blocked-by-post-start-hook")
+  expect(removed({ kind: "server" })).toContain("does not exist in the API")
+})
+
 it("another container blocks a postStart hook only if it has the hook's port and hangs", () => {
   const lifecycle = { postStart: { httpGet: { path: "/", port: 8080 } } }
   const pendingBeside = (other, main = { ports: [8080] }) => {

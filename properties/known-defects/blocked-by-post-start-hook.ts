@@ -40,6 +40,8 @@ export const blockedByHook: KnownDefect = {
     "scheduler.scheduled-pod-runs",
     "storage.pod-with-claims-runs",
     "kubelet.terminating-pod-removed",
+    "kubelet.no-orphaned-containers",
+    "kubelet.pod-workers-converge",
     "kubelet.active-deadline-enforced",
     "kubelet.container-statuses-converge",
     "kubelet.status-reported-promptly",
