@@ -25,6 +25,8 @@ export interface Claims {
   readonly podClaims: ReadonlyArray<PodClaim>
   /** Each node's volume limit, if it publishes one. */
   readonly limits: ReadonlyMap<string, number>
+  /** The keys of the claims of any pod that belong to no CSI driver, and so count towards no limit. */
+  readonly uncounted?: ReadonlySet<string>
 }
 
 export const isBound = ({ metadata, spec }: Claim): boolean =>
@@ -101,9 +103,11 @@ export const volumeFilters: Readonly<Record<string, (claims: Claims, placed: Rea
     return () => when(isTaken, "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode "
       + "already in-use by another pod")
   },
-  NodeVolumeLimits: ({ limits, podClaims }, placed) => ({ metadata: { name } }) => {
+  NodeVolumeLimits: ({ limits, podClaims, uncounted }, placed) => ({ metadata: { name } }) => {
+    const counts = (key: string): boolean => uncounted?.has(key) !== true
     const onNode = placed.flatMap(({ node, pod }) => node.metadata.name === name ? claimsOf(pod) : [])
-    return when(exceedsLimit(onNode, podClaims.map(({ key }) => key), limits.get(name) ?? Infinity),
+    const own = podClaims.map(({ key }) => key)
+    return when(exceedsLimit(onNode.filter(counts), own.filter(counts), limits.get(name) ?? Infinity),
       "node(s) exceed max volume count")
   },
   VolumeBinding: ({ podClaims }) => (node) => {

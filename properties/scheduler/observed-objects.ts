@@ -13,13 +13,34 @@ import { capacityOf } from "#properties/framework/obstacles/storage-capacity.ts"
 
 type Watched = "csinodes" | "persistentvolumeclaims" | "persistentvolumes" | "storageclasses"
 
+type Lookup = <R extends Watched>(resource: R, key: string) => Objects[R] | undefined
+
+/** Without a volume, a claim counts for the provisioner of its class (getCSIDriverInfo, v1.36). */
+const isOfDriver = (find: Lookup, key: string): boolean => {
+  const { storageClassName = "", volumeName = "" } = find("persistentvolumeclaims", key)?.spec ?? {}
+  const volume = find("persistentvolumes", volumeName)
+  return volume === undefined ? find("storageclasses", storageClassName) !== undefined : volume.spec.csi !== undefined
+}
+
+/** The pods' claims that count towards no limit. Undefined if that has changed since the informers' last reports. */
+const uncountedClaims = (history: History, actor: string, pods: ReadonlyArray<Pod>): Claims["uncounted"] => {
+  const newest: Lookup = (resource, key) => history.now[resource].named(key) as never
+  const reported: Lookup = (resource, key) =>
+    history.at(history.informers.revision(actor, resource))[resource].named(key) as never
+  const keys = pods.flatMap((pod) => claimsOf(pod))
+  if (keys.some((key) => isOfDriver(newest, key) !== isOfDriver(reported, key))) return undefined
+  return new Set(keys.filter((key) => !isOfDriver(newest, key)))
+}
+
 /** Undefined if the scheduler's view of the claims is uncertain, or it does not watch them. */
 export const claimsFor = (
-  { informers, now }: History,
+  history: History,
   actor: string,
   pod: Pod,
-  nodes: Iterable<string>
+  nodes: Iterable<string>,
+  others: ReadonlyArray<Pod>
 ): Claims | undefined => {
+  const { informers, now } = history
   let isCertain = informers.last(actor, "persistentvolumeclaims") !== undefined
   const observed = <R extends Watched>(resource: R, key: string): Objects[R] | undefined => {
     const [newest] = now[resource].history(key)
@@ -42,7 +63,8 @@ export const claimsFor = (
     const count = observed("csinodes", name)?.spec.drivers[0]?.allocatable?.count
     if (count !== undefined) limits.set(name, count)
   }
-  return isCertain ? { podClaims, limits } : undefined
+  const uncounted = limits.size === 0 ? new Set<string>() : uncountedClaims(history, actor, [pod, ...others])
+  return isCertain && uncounted !== undefined ? { podClaims, limits, uncounted } : undefined
 }
 
 /**
