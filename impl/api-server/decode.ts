@@ -105,12 +105,13 @@ const scalar = (is: (value: unknown) => boolean, expected: string): Decoder => (
 const text = scalar((value) => typeof value === "string", "string")
 /** The largest number within int64. */
 const int64_max = 2 ** 63 - 1024
-/** Deviates: An int64 field of a built-in kind is rounded beyond 2^53, and stays within int64. */
+/** Deviates: An int64 field of a built-in kind, except a ControllerRevision's number, is rounded beyond 2^53. */
 const int64: Decoder = (value, path, problems) => {
   if (isLargeInteger(value)) return Math.max(-int64_max, Math.min(int64_max, Number(bigintOf(value))))
   return Number.isInteger(value) && Math.abs(value as number) <= int64_max ? value
     : reportWrongType(problems, path, value, "int64")
 }
+const exactInt64: Decoder = (value, path, problems) => isLargeInteger(value) ? value : int64(value, path, problems)
 const isInt32 = (value: unknown): boolean => typeof value === "number" && (value | 0) === value
 const int32 = scalar(isInt32, "int32")
 const number = scalar((value) => typeof value === "number", "float64")
@@ -233,7 +234,7 @@ const struct = (schema: Schema, schemaName: string): Decoder => {
   let kept: ReadonlyArray<Kept> = []
   const nullable = nulls[schemaName] ?? []
   const make = (): ReadonlyMap<string, Field> => new Map(Object.entries(schema.properties ?? {}).map(([name, one]) => {
-    const decoder = compile(one)
+    const decoder = name === "revision" && schemaName.endsWith(".ControllerRevision") ? exactInt64 : compile(one)
     const isStruct = isRecord(one.default)
     // A required list or port has no default in the schema, but Go gives it a zero value, which validation reports.
     const isRequired = schema.required?.includes(name) === true

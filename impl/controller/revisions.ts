@@ -14,8 +14,9 @@ import { controllerOf, isSelected, ownerReference } from "#impl/controller/refer
 import type { MayNotAdopt, Sync } from "#impl/controller/sync.ts"
 import type { Informers } from "#impl/informer.ts"
 import { keyOf, type Objects } from "#model/kinds.ts"
-import type { ControllerRevision } from "#model/objects/controller-revision.ts"
+import { byRevision, type ControllerRevision, exactRevision } from "#model/objects/controller-revision.ts"
 import { equal } from "#model/objects/equality.ts"
+import { integerValue } from "#model/objects/large-integers.ts"
 import type { PodTemplate } from "#model/objects/pod.ts"
 import { defaultTemplate } from "#model/objects/pod/template.ts"
 
@@ -64,7 +65,7 @@ export class Revisions<R extends Owner> {
       : inNamespace.filter((one) => controllerOf(one)?.uid === uid && !isSelected(selector, one))
     this.all = inNamespace
       .filter((one) => (controllerOf(one)?.uid ?? uid) === uid && isSelected(selector, one))
-      .sort((a, b) => a.revision - b.revision || (a.metadata.name < b.metadata.name ? -1 : 1))
+      .sort((a, b) => byRevision(a, b) || (a.metadata.name < b.metadata.name ? -1 : 1))
   }
 
   /** The newest revision of the owner's template. */
@@ -83,8 +84,10 @@ export class Revisions<R extends Owner> {
   matches(revision: ControllerRevision): boolean {
     return equal(templateIn(revision), this.#owner.spec.template)
   }
+  /** After the largest int64 the number is negative, as in Go, and the API server refuses it. */
   get #next(): number {
-    return (this.all.at(-1)?.revision ?? 0) + 1
+    const latest = this.all.at(-1)
+    return integerValue(BigInt.asIntN(64, BigInt(latest === undefined ? 0 : exactRevision(latest)) + 1n)) as number
   }
 
   /** Call it before the sync records its plan. */
@@ -103,7 +106,7 @@ export class Revisions<R extends Owner> {
   promote(revision: ControllerRevision): Effect.Effect<ControllerRevision, ApiError> {
     // A stale cache can give two templates one number. Only a DaemonSet then raises that of its own (constructHistory).
     const isTied = this.#sync.resource === "daemonsets"
-      && this.all.some((other) => other.revision === revision.revision && !this.matches(other))
+      && this.all.some((other) => byRevision(other, revision) === 0 && !this.matches(other))
     if (revision === this.all.at(-1) && !isTied) return Effect.succeed(revision)
     this.#sync.acts()
     return this.#sync.write({ verb: "update", resource, uid: revision.metadata.uid },

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest"
 import { decodeBody as decodeBySchema } from "#impl/api-server/decode.ts"
 import { decodeBody } from "#impl/http/bodies.ts"
 import { checkDuplicateFields } from "#impl/http/duplicate-fields.ts"
+import { encodeProtobuf } from "#impl/http/protobuf/encode.ts"
 import { fromJson } from "#model/objects/cel/json.ts"
 import { validateKeywords } from "#model/objects/custom-schema.ts"
 import { exactJson, parseExactJson } from "#model/objects/large-integers.ts"
@@ -21,6 +22,11 @@ describe("an int64", () => {
     expect(validateKeywords({ type: "integer", maximum: 5 }, largest, "a")).toHaveLength(1)
     expect(validateKeywords({ type: "string" }, largest, "a")).toHaveLength(1)
     expect(fromJson(largest)).toBe(2n ** 63n - 1n)
+  })
+  it("is exact as the number of a ControllerRevision, also in protobuf", () => {
+    const given = { apiVersion: "apps/v1", kind: "ControllerRevision", metadata: { name: "a" }, revision: largest }
+    const { object } = decodeBySchema("io.k8s.api.apps.v1.ControllerRevision", given)
+    expect(decodeBody(encodeProtobuf(object), "application/vnd.kubernetes.protobuf")).toMatchObject(given)
   })
   it("stays within int64 in a built-in kind, and is no string there", () => {
     const decode = (body: object) => decodeBySchema("io.k8s.api.core.v1.Toleration", body)

@@ -3,7 +3,7 @@ import { Result } from "effect"
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf, isSelected } from "#model/controller.ts"
 import { kinds } from "#model/kinds.ts"
-import type { ControllerRevision } from "#model/objects/controller-revision.ts"
+import { byRevision, type ControllerRevision } from "#model/objects/controller-revision.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { PodTemplate } from "#model/objects/pod.ts"
 import { defaultTemplate } from "#model/objects/pod/template.ts"
@@ -19,6 +19,8 @@ const label = "controller-revision-hash"
 
 /** The value of the controller-revision-hash label on the revision's pods. */
 export const hashOf = ({ metadata }: ControllerRevision): string => metadata.labels?.[label] ?? metadata.name
+
+const newestFirst = (a: ControllerRevision, b: ControllerRevision): number => byRevision(b, a)
 
 type TemplatePatch = Partial<PodTemplate>
 
@@ -76,7 +78,7 @@ export const currentRevisionOf = (
 ): ControllerRevision | undefined => {
   const { metadata: { name, namespace, uid }, spec: { selector, template } } = set
   const own = controllerrevisions.by("owner", uid).filter((revision) => hasTemplate(revision, template))
-  if (own.length > 0) return own.toSorted((a, b) => b.revision - a.revision)[0]
+  if (own.length > 0) return own.toSorted(newestFirst)[0]
   const isAdoptable = (revision: ControllerRevision): boolean =>
     controllerOf(revision) === undefined && !hasDeletionTimestamp(revision) && isSelected(selector, revision)
   return controllerrevisions.by("namespace", namespace).find((revision) =>
@@ -96,7 +98,7 @@ export const revisionMatchesTemplate = (component: string, of: "statefulsets" | 
     // The controller does not renumber a revision that it does not own.
     if (current !== undefined && controllerOf(current)?.uid !== uid) return nameTaken
     const newest = updateRevision !== undefined ? now.controllerrevisions.named(`${namespace}/${updateRevision}`)
-      : now.controllerrevisions.by("owner", uid).toSorted((a, b) => b.revision - a.revision)[0]
+      : now.controllerrevisions.by("owner", uid).toSorted(newestFirst)[0]
     if (newest !== undefined) {
       return standsFor(newest, set) || `rolls out ${newest.metadata.name}, which has another template`
     }
@@ -112,7 +114,7 @@ export const historyLimited = (component: string, of: "statefulsets" | "daemonse
   check: ({ metadata: { uid }, spec, status }, { now }) => {
     const used = new Set([status.currentRevision,
       ...now.pods.by("owner", uid).map((pod) => pod.metadata.labels?.[label])])
-    const revisions = now.controllerrevisions.by("owner", uid).toSorted((a, b) => b.revision - a.revision)
+    const revisions = now.controllerrevisions.by("owner", uid).toSorted(newestFirst)
     // Revisions are numbered from a cache, so two can have the highest number.
     const target = status.updateRevision ?? revisions[0]?.metadata.name
     const unused = revisions.filter(({ metadata }) => metadata.name !== target)

@@ -8,7 +8,7 @@
 import type { Field, Type } from "protobufjs"
 import { protobuf } from "#impl/http/protobuf/library.ts"
 import { type GoField, magic, messageNamed, messageOfKind } from "#impl/http/protobuf/descriptors.ts"
-import { exactJson } from "#model/objects/large-integers.ts"
+import { bigintOf, exactJson, isLargeInteger } from "#model/objects/large-integers.ts"
 import { millisOf } from "#model/objects/time.ts"
 
 type Fields = Readonly<Record<string, unknown>>
@@ -36,9 +36,11 @@ const ownFormats = new Map<string, (value: unknown) => object>([
     Array.isArray(value) ? { property: value } : { schema: schemaOf(value) }]
 ])
 
-/** protobufjs takes bytes in base64, as JSON has them. */
-const valueOf = ({ resolvedType }: Field, value: unknown): unknown =>
-  resolvedType instanceof protobuf().Type ? messageOf(resolvedType, value) : value
+/** protobufjs takes bytes in base64, as JSON has them, and a large integer as its digits. */
+const valueOf = ({ resolvedType }: Field, value: unknown): unknown => {
+  if (resolvedType instanceof protobuf().Type) return messageOf(resolvedType, value)
+  return isLargeInteger(value) ? String(bigintOf(value)) : value
+}
 
 const messageOf = (type: Type, json: unknown): object => {
   if (json === null) return {}
