@@ -30,14 +30,17 @@ const withPrograms: Settings = {
   env: { PATH: [join(root, ".ci/tools/bin"), process.env["PATH"]].join(delimiter) }
 }
 
+const computing: Settings = {
+  execArgv: computingFlags,
+  testTimeout: 0,
+  hookTimeout: 0,
+  setupFiles: isCi ? [".toolchain/lowest-priority.js"] : []
+}
+
 const settings: Readonly<Record<Tier, Settings>> = {
   quick: { execArgv: computingFlags },
-  simulations: {
-    execArgv: computingFlags,
-    testTimeout: 0,
-    hookTimeout: 0,
-    setupFiles: isCi ? [".toolchain/lowest-priority.js"] : []
-  },
+  suites: computing,
+  simulations: computing,
   components: withPrograms,
   package: withPrograms,
   controllers: withPrograms,

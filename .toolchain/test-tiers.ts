@@ -7,7 +7,15 @@
  */
 import { globSync } from "tinyglobby"
 
-export type Tier = "quick" | "simulations" | "commands" | "components" | "controllers" | "applications" | "package"
+export type Tier =
+  | "quick"
+  | "suites"
+  | "simulations"
+  | "commands"
+  | "components"
+  | "controllers"
+  | "applications"
+  | "package"
 
 interface Rows {
   readonly tier: Tier
@@ -18,11 +26,19 @@ interface Rows {
 const harness = "properties/harness"
 
 const table: ReadonlyArray<Rows> = [
-  // These only compute. They must set no time limit, because CI may leave them without a core for minutes.
+  // The suites and the simulations only compute. They must set no time limit, because CI may leave them without a core
+  // for minutes.
+  {
+    tier: "suites",
+    files: [
+      `${harness}/dev/strength/simulated-suite.integration`,
+      `${harness}/{engine/campaign/situations,dev/strength/{premises,suites/*}}`,
+      `${harness}/engine/suite/{api-server,control-plane,variation}`
+    ]
+  },
   {
     tier: "simulations",
     files: [
-      `${harness}/dev/strength/simulated-suite.integration`,
       `${harness}/dev/strength/{generic-delays,lazy-components,trace-mutation,trace-mutation/recorded}.integration`,
       `${harness}/engine/generators/*.integration`,
       "properties/kubelet/waits.integration"
@@ -54,13 +70,13 @@ const table: ReadonlyArray<Rows> = [
   {
     tier: "simulations",
     files: [
-      `${harness}/engine/{bugs/catalogue,campaign/situations,generators,generators/corpus}`,
-      `${harness}/engine/{search,search/composition,suite/{api-server,control-plane,variation}}`,
+      `${harness}/engine/{bugs/catalogue,generators,generators/corpus}`,
+      `${harness}/engine/{search,search/composition}`,
       `${harness}/engine/run/{regressions,event-triggers,simulator-version,focused,request-faults,traffic}`,
       `${harness}/engine/run/{pod-placement,livelock,free-volumes}`,
       `${harness}/engine/check/conformance/*`,
       `${harness}/dev/fidelity/*`,
-      `${harness}/dev/strength/{allowances/play,blame,bug-search,near-misses,premises,rule-mutation,suites/*}`,
+      `${harness}/dev/strength/{allowances/play,blame,bug-search,near-misses,rule-mutation}`,
       `${harness}/dev/strength/campaign/probes`,
       `${harness}/judge/{check,history/linearizability,read/parsers}`,
       `${harness}/judge/check/{audit,removal,unfinished,zero-values,false-alarms,namespace}`,
