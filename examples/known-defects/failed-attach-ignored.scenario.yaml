@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=../../docs/scenario.schema.json
-# Pods on four nodes want the same ReadWriteOnce volumes. The requests that create attachments take effect, but time out.
-# Each retry picks one of the nodes at random. Of four volumes, one is almost surely attached to a second node.
-cluster: { nodes: 4, zones: 1 }
+# Pods on eight nodes want the same ReadWriteOnce volumes. The requests that create attachments take effect, but time out.
+# A retry takes the first node of a Go map, and only a map with eight entries begins at each one equally often. So one of
+# the four volumes is almost surely attached to a second node.
+cluster: { nodes: 8, zones: 1 }
 manifests: { apiVersion: v1, kind: ConfigMap, metadata: { name: unused } }
 steps:
   - inject: { type: request.fail, process: controller-manager/0, verb: create, resource: volumeattachments, nth: 1, outcome: timeout, for: 2m }
