@@ -11,7 +11,7 @@ export const autoscalerSyncDelayed: KnownDefect = {
   name: "autoscaler-sync-delayed",
   says: "a new or changed HPA waits up to 15 s for its sync",
   requires: "The sync is late by at most one period",
-  source: "fixed in 1.37 by kubernetes/kubernetes#138294",
+  source: "fixed by kubernetes/kubernetes#138294",
   fixedIn: "1.37",
   scenario: "examples/known-defects/autoscaler-sync-delayed.scenario.yaml",
   isSimulated: true,

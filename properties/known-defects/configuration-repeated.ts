@@ -17,7 +17,7 @@ export const configurationRepeated: KnownDefect = {
   name: "configuration-repeated",
   says: "an allocation repeats a claim's configuration for each request that it names",
   requires: "No configuration has more copies than it names requests",
-  source: "fixed in 1.37 by kubernetes/kubernetes#139732",
+  source: "fixed by kubernetes/kubernetes#139732",
   fixedIn: "1.37",
   scenario: "examples/known-defects/configuration-repeated.scenario.yaml",
   isSimulated: false,

@@ -26,7 +26,7 @@ export const deviceCountsOverflow: KnownDefect = {
   name: "device-counts-overflow",
   says: "the scheduler panics after each start while a pod's claim has device counts whose sum overflows",
   requires: "A pod without a node has a claim whose counts add up to 2^63 or more",
-  source: "fixed in 1.37 by kubernetes/kubernetes#141307",
+  source: "fixed by kubernetes/kubernetes#141307",
   fixedIn: "1.37",
   scenario: "examples/known-defects/device-counts-overflow.scenario.yaml",
   isSimulated: false,

@@ -5,7 +5,7 @@ export const emptyResourcesBestEffort: KnownDefect = {
   name: "empty-resources-best-effort",
   says: "a pod with an empty spec.resources is BestEffort, whatever its containers request",
   requires: "The pod has the field spec.resources",
-  source: "fixed in 1.37 by kubernetes/kubernetes#137150",
+  source: "fixed by kubernetes/kubernetes#137150",
   fixedIn: "1.37",
   scenario: "examples/known-defects/empty-resources-best-effort.scenario.yaml",
   isSimulated: true,

@@ -17,7 +17,7 @@ export const onDeleteNeverCompletes: KnownDefect = {
   name: "on-delete-never-completes",
   says: "with OnDelete, a StatefulSet keeps its currentRevision after all pods were replaced",
   requires: "The controller has never changed currentRevision under OnDelete",
-  source: "fixed in 1.37 by kubernetes/kubernetes#136833",
+  source: "fixed by kubernetes/kubernetes#136833",
   fixedIn: "1.37",
   scenario: "examples/known-defects/on-delete-never-completes.scenario.yaml",
   isSimulated: true,

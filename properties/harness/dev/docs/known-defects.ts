@@ -38,8 +38,7 @@ const rowOf = (defect: KnownDefect, shown = "Not played"): string => {
   const { fixedIn, isSimulated, name, says, since, source, upstream } = defect
   const link = `[\`${name}\`](../../examples/known-defects/${exampleOf(name)})${isSimulated ? "" : " †"}`
   const symptom = says.charAt(0).toUpperCase() + says.slice(1)
-  const namesFix = upstream?.includes(`fixed in ${fixedIn} `) === true
-  const releases = [since && `since ${since}`, fixedIn && !namesFix && `${fixedIn} has a fix`]
+  const releases = [since && `since ${since}`, fixedIn && `${fixedIn} unaffected`]
   const threads = [source.includes("#") ? source : undefined, upstream, ...releases].filter(Boolean)
   return `| ${[link, symptom, threads.join("; "), shown].join(" | ")} |\n`
 }
