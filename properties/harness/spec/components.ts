@@ -20,7 +20,7 @@ export const listedComponents = (): ReadonlyArray<Listed> => {
   let group = ""
   const rows = linesOf("docs/architecture.md").flatMap((line) => {
     group = /^\| \*\*(.+?)\*\* \|/.exec(line)?.[1] ?? group
-    const [, name, covers, file] = /^\| ([\w-]+) \| (.+?) \| `([\w/-]+\.ts)`/.exec(line) ?? []
+    const [, file, name, covers] = /^\| `((?:controllers\/)?([\w-]+)\.ts)`[^|]* \| (.+) \|$/.exec(line) ?? []
     return name === undefined ? [] : [{ name, group, covers: covers!, file: `model/${file}` }]
   })
   return [...rows, ...acrossComponents]
