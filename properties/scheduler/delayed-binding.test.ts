@@ -33,9 +33,18 @@ describe("a scheduler may stop waiting for a pod's claim", () => {
     ({ ...nodeOf("v"), kind: "PersistentVolume", spec: { storageClassName: "c", capacity: {}, ...spec } })
   const volumeChanged = (spec) => (commits, at_ms) =>
     [0, at_ms].map((time_ms) => commits.put(time_ms, "persistentvolumes", volume(spec)))
+  const claimRef = { name: "data", namespace: "default" }
+  const volumeDeleted = (spec) => (commits, at_ms) =>
+    [commits.put(0, "persistentvolumes", volume(spec)), commits.drop(at_ms, "persistentvolumes", volume(spec))]
+  const relabelled = (zone) => (commits, at_ms) => [
+    commits.put(0, "persistentvolumes", volume({ claimRef, nodeAffinity: { required: { nodeSelectorTerms: [
+      { matchExpressions: [{ key: "zone", operator: "NotIn", values: ["b"] }] }] } } })),
+    commits.put(at_ms, "nodes", { ...nodeOf("n"), metadata: { ...nodeOf("n").metadata, labels: { zone } } })]
   const happenings: Readonly<Record<string, Happening>> = {
     "an available volume was changed": volumeChanged({}),
     "its pre-bound volume was changed": volumeChanged({ claimRef: { name: "data", namespace: "default" } }),
+    "its reserved volume was deleted": volumeDeleted({ claimRef }),
+    "its node got a label that its reserved volume excludes": relabelled("b"),
     "the claim was changed": (commits, at_ms) => [commits.put(at_ms, claims, claimOf("old", { edited: "yes" }))],
     "its node was recreated": (commits, at_ms) => [commits.drop(at_ms, "nodes", nodeOf("n")),
       commits.put(at_ms, "nodes", { ...nodeOf("n"), metadata: { name: "n", uid: "next" } })],
@@ -62,6 +71,10 @@ describe("a scheduler may stop waiting for a pod's claim", () => {
     const namesake = { name: "data", namespace: "other" }
     expect(givesUp(volumeChanged({ claimRef: namesake }), placed_ms - 100)).toContain("stopped waiting")
     expect(givesUp(volumeChanged({}), placed_ms - 100, 5)).toContain("stopped waiting")
+  })
+  it("not because another claim's volume was deleted, or its node got a harmless label", () => {
+    expect(givesUp(volumeDeleted({ claimRef: { name: "other" } }), placed_ms - 100)).toContain("stopped waiting")
+    expect(givesUp(relabelled("c"), placed_ms - 100)).toContain("stopped waiting")
   })
   it("not because users bind other pods", () => expect(givesUp((_, at_ms) =>
     [[at_ms, "users", { type: "operation.invoked", operation: { type: "pods.bind" } }]], 1))

@@ -10,6 +10,7 @@ import { holderOf } from "#model/controllers/persistent-volume.ts"
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#model/kinds.ts"
 import { bindTimeout_ms } from "#model/limits/storage.ts"
+import { equal } from "#model/objects/equality.ts"
 import { matchesTerm } from "#model/objects/node-selector.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
@@ -112,6 +113,20 @@ const mayFailReserve = (now: History["now"], key: string, at_ms: number): boolea
 }
 
 /**
+ * True if a volume that is reserved for the claim does not suit the node, whose labels have changed since that time.
+ * Source: checkBindings in binder.go, v1.36.
+ */
+const isLostByLabels = (now: History["now"], claim: PersistentVolumeClaim, name: string, since_ms: number): boolean => {
+  const [node, ...earlier] = Array.from(backTo(now.nodes.history(name), ({ at_ms }) => at_ms < since_ms),
+    ({ object }) => object)
+  if (node === undefined || earlier.every((old) => equal(old?.metadata.labels, node.metadata.labels))) return false
+  return now.persistentvolumes.all().some((volume) => {
+    const terms = volume.spec.nodeAffinity?.required?.nodeSelectorTerms
+    return isReservedFor(volume, claim) && terms !== undefined && !isSelectedBy(terms, node)
+  })
+}
+
+/**
  * The scheduler stops waiting for a pod's volumes only if they can no longer be bound, or after ten minutes. Checked
  * before any fault, for claims that only one placed pod uses, and while no volume is released for reuse.
  * Source: checkBindings in binder.go, v1.36.
@@ -126,6 +141,10 @@ export const waitsForVolumes = ({ faultFree, now }: History): (line: Line) => Mo
     [...freed].some((uid) => now.persistentvolumes.versions(uid).some(({ object }, place, versions) =>
       object !== undefined && object.spec.claimRef === undefined && object.spec.storageClassName === storageClassName
       && (versions[place + 1]?.at_ms ?? Infinity) >= since_ms))
+  /** The volumes that were deleted with a claimRef. A volume is protected from that only once it is Bound. */
+  const deleted: Array<{ readonly at_ms: number; readonly volume: PersistentVolume }> = []
+  const hasLostVolume = (claim: PersistentVolumeClaim, since_ms: number): boolean =>
+    deleted.some(({ at_ms, volume }) => at_ms >= since_ms && isReservedFor(volume, claim))
   /** A volume that a user reserved for the claim may be out of the node's reach (checkBindings in binder.go, v1.36). */
   const isOutOfReach = (volume: string, node: string): boolean => {
     const { metadata, spec } = now.persistentvolumes.named(volume) ?? {}
@@ -142,6 +161,7 @@ export const waitsForVolumes = ({ faultFree, now }: History): (line: Line) => Mo
     const made_ms = now.persistentvolumeclaims.first(claim.metadata.uid)!.at_ms
     return wasGone(now.nodes.history(node), since_ms) || wasAvailable(claim, since_ms)
       || wasDeselected(now.persistentvolumeclaims.history(key), node, since_ms)
+      || hasLostVolume(claim, since_ms) || isLostByLabels(now, claim, node, since_ms)
       || isOutOfReach(claim.spec.volumeName ?? "", node)
       || [...pods].some(([other, { last_ms }]) => other !== uid && last_ms >= made_ms)
   }
@@ -150,7 +170,10 @@ export const waitsForVolumes = ({ faultFree, now }: History): (line: Line) => Mo
     const volume = committed(line, "persistentvolumes")
     if (volume?.type === "object.updated" && volume.previous.spec.claimRef !== undefined
       && volume.object.spec.claimRef === undefined) freed.add(entity)
-    if (volume?.type === "object.deleted" && volume.object.spec.claimRef === undefined) freed.add(entity)
+    if (volume?.type === "object.deleted") {
+      if (volume.object.spec.claimRef === undefined) freed.add(entity)
+      else deleted.push({ at_ms, volume: volume.object })
+    }
     if (event.type !== "podBinding.began" && event.type !== "podBinding.failed") return undefined
     const pod = now.pods.known(entity)
     const claims = pod === undefined ? [] : claimsOf(pod)
