@@ -15,3 +15,12 @@ it("a batch may be delayed after many requests, even if an older request is sent
   expect(halfAfter(60)).toBeUndefined()
   expect(halfAfter(2)).toContain("sent 1 concurrent requests for replicaset:default/web, expected the batch of 2")
 })
+
+it("a batch may be delayed while a steady load keeps the bucket empty, but not after a pause", () => {
+  const steady = Array.from({ length: 40 }, (_, index) => sends(51 * (index + 1), 31 + index))
+  const halfAt = (at_ms: number) => broken(property, [sends(0, 30), ...steady,
+    [at_ms, actor, { type: "sync.batchStarted", size: 2 }, "replicaset:default/web"], sends(at_ms, 71),
+    sends(at_ms + 50, 72)])
+  expect(halfAt(2_095)).toBeUndefined()
+  expect(halfAt(2_200)).toContain("sent 1 concurrent requests")
+})

@@ -25,39 +25,41 @@ interface Batch {
   refused: number
 }
 
-/** The number of requests, including reads, that a client had sent at some time. Requests are numbered. */
-interface Spent {
+/** A token bucket for the requests of all controllers. One controller's own bucket has at least as many tokens. */
+interface Bucket {
   readonly at_ms: number
+  /** Requests are numbered, so this count includes the reads. */
   readonly requests: number
+  readonly tokens: number
 }
 
 /** Counts a batch's requests until the instant ends or the first response arrives. */
 export const batchIsConcurrent = ({ faultFree, now }: History): (line: Line) => MonitorResult => {
   const batches = new Map<string, Batch>()
   let burst = controllerBurst
-  /** The time that the client's rate limiter takes to refill a full burst. */
-  let refilled_ms = 1000 * burst / controllerRate_per_s
-  const spent = new Map<string, ReadonlyArray<Spent>>()
+  let rate_per_s = controllerRate_per_s
+  const buckets = new Map<string, Bucket>()
   /** By actor: the number of retries of requests that the server postponed. */
   const retries = new Map<string, number>()
-  /** Records a request, and returns how many were sent within the refill time. */
+  /** Records a request, and returns the tokens that are left. */
   const spend = (actor: string, at_ms: number, number: number): number => {
-    const all = spent.get(actor) ?? []
+    const before = buckets.get(actor) ?? { at_ms, requests: 0, tokens: burst }
     // A request that another controller's client delayed is sent with an older number.
-    const requests = Math.max(number, all.at(-1)?.requests ?? 0)
-    const old = all.findLastIndex((one) => at_ms - one.at_ms >= refilled_ms)
-    spent.set(actor, [...all.slice(Math.max(0, old)), { at_ms, requests }])
-    return requests - (all[old]?.requests ?? 0)
+    const requests = Math.max(number, before.requests)
+    const refilled = Math.min(burst, before.tokens + rate_per_s * (at_ms - before.at_ms) / 1000)
+    const tokens = refilled - (requests - before.requests)
+    buckets.set(actor, { at_ms, requests, tokens })
+    return tokens
   }
   return ({ actor, at_ms, entity, event }) => {
     if (event.type === "process.crashed" || event.type === "process.stopped" || event.type === "process.paused") {
       batches.delete(event.process)
-      if (event.type !== "process.paused") for (const all of [spent, retries]) all.delete(event.process)
+      if (event.type !== "process.paused") for (const all of [buckets, retries]) all.delete(event.process)
       return undefined
     }
     if (event.type === "run.started" && event.controllerRequests_per_s !== undefined) {
       burst = event.controllerRequests_per_s
-      refilled_ms = 1000
+      rate_per_s = burst
     }
     // Only controller managers plan batches.
     if (!actor.includes("controller-manager/")) return undefined
@@ -67,10 +69,10 @@ export const batchIsConcurrent = ({ faultFree, now }: History): (line: Line) => 
     if (event.type === "request.unreached" && batch?.at_ms === at_ms) batch.refused++
     if (event.type === "request.sent") {
       const number = Number(entity.slice(entity.indexOf(".") + 1))
-      const recentRequests = spend(actor, at_ms, number + (retries.get(actor) ?? 0))
+      const tokens = spend(actor, at_ms, number + (retries.get(actor) ?? 0))
       if (batch?.at_ms === at_ms) {
         // The batch's first request reveals how much of the burst was left.
-        if (batch.sent === 0 && recentRequests - 1 + batch.size > burst) {
+        if (batch.sent === 0 && tokens < batch.size - 1) {
           batches.delete(actor)
           return rateLimited
         }
