@@ -19,6 +19,7 @@ import { equal } from "#model/objects/equality.ts"
 import { integerValue } from "#model/objects/large-integers.ts"
 import type { PodTemplate } from "#model/objects/pod.ts"
 import { defaultTemplate } from "#model/objects/pod/template.ts"
+import { millisOf } from "#model/objects/time.ts"
 
 type Owner = "statefulsets" | "daemonsets"
 type View = Informers["Service"]
@@ -39,6 +40,9 @@ const withSortedKeys = (value: unknown): unknown => {
   if (typeof value !== "object" || value === null) return value
   return Object.fromEntries(Object.keys(value).sort().map((key) => [key, withSortedKeys(Reflect.get(value, key))]))
 }
+
+const byAgeThenName = ({ metadata: a }: ControllerRevision, { metadata: b }: ControllerRevision): number =>
+  millisOf(a.creationTimestamp) - millisOf(b.creationTimestamp) || (a.name < b.name ? -1 : 1)
 
 /** The keys of the owners that a revision's event concerns. A terminating owner would only recreate the revision. */
 export const ownersOfRevision = (of: Owner) => (revision: ControllerRevision, view: View): ReadonlyArray<string> =>
@@ -65,7 +69,7 @@ export class Revisions<R extends Owner> {
       : inNamespace.filter((one) => controllerOf(one)?.uid === uid && !isSelected(selector, one))
     this.all = inNamespace
       .filter((one) => (controllerOf(one)?.uid ?? uid) === uid && isSelected(selector, one))
-      .sort((a, b) => byRevision(a, b) || (a.metadata.name < b.metadata.name ? -1 : 1))
+      .sort((a, b) => byRevision(a, b) || byAgeThenName(a, b))
   }
 
   /** The newest revision of the owner's template. */

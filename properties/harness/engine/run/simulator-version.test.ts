@@ -30,7 +30,8 @@ const digests = new Map([
   [19, "657e8ce158d64366"],
   [20, "081660097a7981b7"],
   [21, "2f8207890c936391"],
-  [22, "2f8207890c936391"]
+  [22, "2f8207890c936391"],
+  [23, "2f8207890c936391"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
