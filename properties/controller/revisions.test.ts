@@ -1,7 +1,8 @@
 /** Revisions that a StatefulSet or a DaemonSet has not created itself. Uses synthetic traces. */
 import { expect, it } from "vitest"
 import { externalActor } from "#properties/framework/history/clients.ts"
-import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
+import { nodeOf } from "#properties/testing/history.ts"
+import { manager, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const labels = { app: "web" }
 const selector = { matchLabels: labels }
@@ -36,7 +37,7 @@ it("a StatefulSet may begin a rollout without a new generation only to a revisio
     objectOf(
       "StatefulSet",
       "web",
-      { status: { observedGeneration: generation, currentRevision: "web-a", updateRevision } },
+      { spec: { selector }, status: { observedGeneration: generation, currentRevision: "web-a", updateRevision } },
       { generation }
     )
   const revision = (meta: object) => objectOf("ControllerRevision", "web-b", {}, meta)
@@ -53,4 +54,40 @@ it("a StatefulSet may begin a rollout without a new generation only to a revisio
   expect(rolling(created(), 2)).toBe("untested")
   expect(rolling(created(revision(ownedBy("DaemonSet", "other"))).put(20, "controllerrevisions", owned))).toBe("held")
   expect(rolling(start().put(10, "controllerrevisions", owned).writtenBy("kubectl"))).toBe("held")
+
+  const beside = (name: string) =>
+    objectOf("ControllerRevision", name, {}, { labels, ...ownedBy("StatefulSet", "web") })
+  const afterDeleting = (name: string): string =>
+    rolling(
+      start()
+        .put(1, "controllerrevisions", beside("web-a"), beside("web-old"))
+        .drop(5, "controllerrevisions", beside(name))
+        .write(10, "create", "controllerrevisions", owned, externalActor)
+    )
+  expect(afterDeleting("web-a")).toBe("revision-deleted")
+  expect(afterDeleting("web-old")).toContain("although its spec is unchanged")
+})
+
+it("a StatefulSet may replace a current pod only for another revision that has its template", () => {
+  const own = ownedBy("StatefulSet", "web")
+  const revision = (name: string, stored: object) =>
+    objectOf("ControllerRevision", name, { revision: 1, data: { spec: { template: stored } } }, own)
+  const spec = { replicas: 1, selector, template, updateStrategy: { type: "RollingUpdate" } }
+  const status = { observedGeneration: 1, currentRevision: "web-a", updateRevision: "web-a" }
+  const podMeta = { ...own, labels: { ...labels, "controller-revision-hash": "web-a" } }
+  const pod = objectOf("Pod", "web-0", { spec: { nodeName: "n" }, status: { phase: "Running" } }, podMeta)
+  const deletionBeside = (other: object, id: string): string =>
+    new Outcomes()
+      .put(0, "nodes", nodeOf("n"))
+      .put(0, "statefulsets", objectOf("StatefulSet", "web", { spec, status }, { generation: 1 }))
+      .put(0, "controllerrevisions", revision("web-a", template), revision("copy", other))
+      .put(0, "pods", pod)
+      .event(50_000, "machine/cp-0", { type: "process.started", process: manager })
+      .write(100_000, "delete", "pods", pod)
+      .check(id)
+  const earlier = { ...template, spec: { containers: [{ name: "main", image: "web:0" }] } }
+  expect(deletionBeside(template, "stateful-set.current-pod-not-deleted")).toBe("held")
+  expect(deletionBeside(template, "cluster.deletion-justified")).toBe("held")
+  expect(deletionBeside(earlier, "stateful-set.current-pod-not-deleted")).toContain("has been desired")
+  expect(deletionBeside(earlier, "cluster.deletion-justified")).toContain("no recent state")
 })

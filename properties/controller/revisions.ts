@@ -68,6 +68,16 @@ export const revisionsWithTemplate = (
   .filter((revision) => standsFor(revision, owner))
 
 /**
+ * True if a StatefulSet has had its template in a revision other than the named one. The controller rolls out the
+ * newest of those, and may delete a pod for it before its status names that revision.
+ * Source: statefulset/stateful_set_control.go getStatefulSetRevisions, v1.36.
+ */
+export const hasRivalRevision = (
+  history: History, set: ObservedObjects["statefulsets"], name: string | undefined
+): boolean => revisionsWithTemplate(history, set)
+  .some((revision) => revision.metadata.name !== name && hasTemplate(revision, set.spec.template))
+
+/**
  * The revision whose hash a DaemonSet gives its pods: the newest of its own that has its template. If it has none, and
  * a revision that it cannot adopt has the new one's name and template, the controller uses that and creates none.
  * Source: daemon/update.go constructHistory, snapshot, v1.36.

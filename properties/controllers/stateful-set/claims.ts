@@ -12,6 +12,7 @@ import { isOver } from "#model/pod/phase.ts"
 import {
   beginsDeletion, deletionBy, isManagersWrite, type OwnersWrite, writersAndFaults
 } from "#properties/controller/decisions.ts"
+import { hasRivalRevision } from "#properties/controller/revisions.ts"
 import { recentVersions } from "#properties/framework/specification/recent.ts"
 import { desires, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { committed, type History } from "#properties/framework/history.ts"
@@ -73,11 +74,14 @@ const neededClaimKept = always({
 })
 
 /** The keys of the claims that a deletion of the pod gives up, because every view that allows it shows a scale-down. */
-const claimsScaledDown = ({ owner, views }: OwnersWrite<StatefulSet>, pod: Pod): ReadonlyArray<string> => {
+const claimsScaledDown = (
+  history: History, { owner, views }: OwnersWrite<StatefulSet>, pod: Pod
+): ReadonlyArray<string> => {
   const ordinal = ordinalOf(pod, owner) ?? -1
   const states = views.versions("pods", keyOf(pod)).filter((state) => state !== undefined)
   const isKept = ({ metadata, status }: StatefulSet): boolean => status.observedGeneration === metadata.generation
     && states.every((state) => !isOver(state) && revisionOf(state) === status.updateRevision)
+    && !hasRivalRevision(history, owner, status.updateRevision)
   const isScaleDown = views.versions("statefulsets", keyOf(owner)).every((set) =>
     set?.metadata.uid !== owner.metadata.uid
     || (desires(set, ordinal) ? isKept(set) : set.spec.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete"))
@@ -92,7 +96,7 @@ const releasesClaims = (history: History) => {
     line: (line: Line): void => {
       const write = deletionBy("statefulsets", history, line)
       if (write === undefined) return
-      for (const key of claimsScaledDown(write, committed(line, "pods")!.object)) {
+      for (const key of claimsScaledDown(history, write, committed(line, "pods")!.object)) {
         const [uid, ...others] = new Set(write.views.versions(claims, key).map((claim) => claim?.metadata.uid))
         if (uid !== undefined && others.length === 0) owed.set(uid, write.owner)
       }

@@ -8,6 +8,7 @@ import { keyOf } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { deletionBy, writersAndFaults } from "#properties/controller/decisions.ts"
+import { hasRivalRevision } from "#properties/controller/revisions.ts"
 import { recentStatesByName } from "#properties/framework/specification/recent.ts"
 import { desires } from "#properties/controllers/stateful-set/pods.ts"
 import type { History } from "#properties/framework/history.ts"
@@ -47,7 +48,7 @@ export const currentPodKept = always({
           one.status.observedGeneration === generation &&
           one.status.updateRevision === set.status.updateRevision
       )
-    if (!isSettled) return true
+    if (!isSettled || hasRivalRevision(history, set, set.status.updateRevision)) return true
     const hadCause = [...recentStatesByName(now.pods, keyOf(pod), at_ms, age_ms)].some(
       (one) =>
         one !== undefined &&

@@ -8,7 +8,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { isManagersWrite, writersAndFaults } from "#properties/controller/decisions.ts"
 import { type Past, pastOfWrite } from "#properties/controller/past.ts"
-import { hasTemplate } from "#properties/controller/revisions.ts"
+import { hasRivalRevision, hasTemplate } from "#properties/controller/revisions.ts"
 import { startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { always, type Property } from "#properties/framework/property.ts"
 
@@ -27,7 +27,8 @@ export const isSurplusOfStatefulSet = (past: Past, pod: Pod): boolean => past.ow
   const ordinal = ordinalOf(pod, set) ?? -1
   return isOver(pod) || !isDesired(set, ordinal)
     || (type !== "OnDelete" && ordinal >= startOf(set) + (rollingUpdate?.partition ?? 0)
-      && (revisionOf(pod) !== set.status.updateRevision || !hasTemplateOf(past, set, pod)))
+      && (revisionOf(pod) !== set.status.updateRevision || !hasTemplateOf(past, set, pod)
+        || hasRivalRevision(past.history, set, revisionOf(pod))))
 })
 
 /** The garbage collector deletes a claim, and with it the data, once the owner is gone. */

@@ -3,7 +3,7 @@
  * Source: pkg/controller/statefulset/stateful_set_control.go, stateful_set_utils.go, v1.36; invariant 85.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { controllerOf } from "#model/controller.ts"
+import { controllerOf, isSelected } from "#model/controller.ts"
 import { revisionOf } from "#model/controllers/stateful-set/view.ts"
 import type { Pod, PodTemplate } from "#model/objects/pod.ts"
 import { writersAndFaults } from "#properties/controller/decisions.ts"
@@ -11,6 +11,7 @@ import { patchOf } from "#properties/controller/revisions.ts"
 import { blockedSync } from "#properties/controllers/stateful-set/blocked.ts"
 import { isUp, nameOf, setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
+import type { History } from "#properties/framework/history.ts"
 import { writerOf } from "#properties/framework/history/clients.ts"
 import { about, always, eventually, type Property } from "#properties/framework/property.ts"
 
@@ -41,6 +42,18 @@ const podMatchesRevision = always({
   }
 })
 
+/**
+ * True if the revision was deleted, or left the StatefulSet, in that StatefulSet's life. The controller then creates it
+ * again, and gives it another name if the old one is taken. Source: history/controller_history.go
+ * CreateControllerRevision, v1.36.
+ */
+const hasLost = ({ controllerrevisions, statefulsets }: History["now"], set: StatefulSet, name: string): boolean => {
+  const { metadata: { namespace, uid }, spec: { selector } } = set
+  const created = statefulsets.first(uid)!.seq
+  return [...controllerrevisions.history(`${namespace}/${name}`)].some(({ object, seq }) => seq > created
+    && (object === undefined || controllerOf(object)?.uid !== uid || !isSelected(selector, object)))
+}
+
 /** Of several revisions with its template a StatefulSet rolls out the newest, which may be one that it has adopted. */
 const noNeedlessRevision = always({
   id: "stateful-set.no-needless-revision",
@@ -49,7 +62,8 @@ const noNeedlessRevision = always({
   while: (set, { previous: { status: before } }) => !hasDeletionTimestamp(set)
     && [before, set.status].every(({ observedGeneration }) => observedGeneration === set.metadata.generation)
     && before.currentRevision === before.updateRevision,
-  check: ({ metadata: { namespace, uid }, status }, { history, line, now }) => {
+  check: (set, { history, line, now }) => {
+    const { metadata: { namespace, uid }, status } = set
     if (status.updateRevision === status.currentRevision) return true
     const revision = now.controllerrevisions.named(`${namespace}/${status.updateRevision}`)
     const created = revision && now.controllerrevisions.first(revision.metadata.uid)
@@ -58,8 +72,9 @@ const noNeedlessRevision = always({
     const named = now.statefulsets.versions(uid).findLast(({ object, seq }) =>
       seq < line.seq && object?.status.updateRevision !== status.currentRevision)
     const writer = history.views.commitAt("controllerrevisions", created.revision)?.writer
-    return writer !== writerOf(line) || created.seq < (named?.seq ?? -1)
-      || `rolls out the new revision ${status.updateRevision}, although its spec is unchanged`
+    if (writer !== writerOf(line) || created.seq < (named?.seq ?? -1)) return true
+    return hasLost(now, set, status.currentRevision ?? "") ? revisionDeleted
+      : `rolls out the new revision ${status.updateRevision}, although its spec is unchanged`
   }
 })
 
