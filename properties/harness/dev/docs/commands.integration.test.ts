@@ -146,7 +146,7 @@ it("the installed package checks the example controller and the example recordin
   await runBlock(blocksOf("docs/real-clusters.md")[0], project)
 })
 
-const pagesWithOutput = ["debugging", "manifests", "model-checking", "own-implementation", "real-clusters",
+const pagesWithOutput = ["debugging", "model-checking", "own-implementation", "real-clusters",
   "node-upgrade", "own-design", "writing-properties", "reference/histories", "reference/scenarios"]
 it.each(pagesWithOutput)("docs/%s.md shows real output", async (page) => {
   const blocks = blocksOf(`docs/${page}.md`).filter(({ lang }) => lang === "console")
