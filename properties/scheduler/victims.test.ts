@@ -38,3 +38,19 @@ it("a victim may be deleted for a pod that has been replaced since the oldest vi
   expect(deletedAfter(59_000, { priority: 1 })).toBe("untested")
   expect(deletedAfter(59_000, { priority: 2, preemptionPolicy: "Never" })).toBe("untested")
 })
+
+it("a victim may be marked again only while the scheduler has merely assumed it", () => {
+  const markedTwice = (spec: object): string | undefined => {
+    const commits = new Commits()
+    const marked = (lastTransitionTime: string) => podOf("web", "u", spec,
+      { conditions: [{ type: "DisruptionTarget", reason: "PreemptionByScheduler", lastTransitionTime }] })
+    const preempts = (at_ms: number): ReadonlyArray<Given> => [
+      [at_ms, "scheduler/0", { type: "scheduling.began", uid: "urgent", revision: commits.revision }, "cycle"],
+      [at_ms, "scheduler/0", { type: "preemption.began", victims: ["u"] }, "urgent"],
+      commits.put(at_ms, "pods", marked(`${at_ms}`))]
+    return broken(named(properties, "scheduler.victim-marked-once"),
+      [commits.put(0, "pods", podOf("web", "u", spec)), ...preempts(1_000), ...preempts(2_000)])
+  }
+  expect(markedTwice({})).toBeUndefined()
+  expect(markedTwice({ nodeName: "n" })).toContain("was set again")
+})

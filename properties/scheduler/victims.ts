@@ -56,7 +56,8 @@ export const deletesOnlyVictims = ({ now }: History): (line: Line) => MonitorRes
 
 /**
  * A scheduler that has observed a victim's DisruptionTarget condition keeps its lastTransitionTime (UpdatePodCondition,
- * v1.36). Each preemption that had not observed it may set it once, however late.
+ * v1.36). Each preemption that had not observed it may set it once, however late. A scheduler observes no update of a
+ * pod that it has only assumed (updatePodInSchedulingQueue).
  */
 export const marksVictimsOnce = (history: History): (line: Line) => MonitorResult => {
   const { now } = history
@@ -69,7 +70,11 @@ export const marksVictimsOnce = (history: History): (line: Line) => MonitorResul
     const { entity, event } = line
     if (event.type === "preemption.began") {
       const revision = attempts.at(line)?.began.event.revision ?? 0
-      for (const uid of event.victims) choices.set(uid, [...choices.get(uid) ?? [], revision])
+      for (const uid of event.victims) {
+        const seen = now.pods.versions(uid).findLast((version) => version.revision <= revision)?.object
+        const isAssumed = seen !== undefined && nodeOf(seen) === ""
+        choices.set(uid, [...choices.get(uid) ?? [], isAssumed ? 0 : revision])
+      }
     }
     const change = committed(line, "pods")
     if (change?.type !== "object.updated") return undefined
