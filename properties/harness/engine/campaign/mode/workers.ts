@@ -53,8 +53,8 @@ export interface Controls {
   readonly report: (report: Report) => void
 }
 
-/** A worker that has not reacted to a stop by then is killed. */
-const stop_max_ms = 1_000
+/** A worker that has not reacted to a stop by then is killed. A busy machine can delay the reaction by seconds. */
+const stop_max_ms = 5_000
 
 /** Resolves to the number of workers that ended with an error. Aborting the signal stops all of them. */
 export const runWorkers = async (
