@@ -55,6 +55,7 @@ import {
   claimSpec,
   controllerManager,
   counted,
+  own,
   pairsOf,
   podOf,
   relabel,
@@ -62,7 +63,7 @@ import {
 } from "#properties/harness/engine/suite/objects.ts"
 import { createdBefore, never, since, sometime, throughout } from "#properties/harness/engine/suite/outcomes.ts"
 import { relisted_ms } from "#properties/harness/engine/suite/watch-faults.ts"
-import { addedAndReplaced, firstOf } from "#properties/harness/engine/suite/watched-objects.ts"
+import { added, addedAndReplaced, firstOf, replaced } from "#properties/harness/engine/suite/watched-objects.ts"
 import { failedWrites } from "#properties/harness/engine/suite/components/stateful-set/faults.ts"
 import { foreignRevisions } from "#properties/harness/engine/suite/components/stateful-set/revisions.ts"
 import { maxUnavailable } from "#properties/harness/engine/suite/components/stateful-set/max-unavailable.ts"
@@ -191,6 +192,9 @@ const changesOfRevision: ReadonlyArray<Situation> = Object.entries<Steps>({
   ends: counted(revisions, 1, { metadata: { ownerReferences: [{}] } })
 }))
 
+const currentRevision = { says: "The current revision", given, ...firstOf(revisions, ["data", "revision"]) }
+const bothPodsUpdated = [...withImage(2, "web:1"), ...withStatus({ updatedReplicas: 2, readyReplicas: 2 })]
+
 const watches: ReadonlyArray<Situation> = [
   {
     name: "A StatefulSet is added",
@@ -241,13 +245,9 @@ const watches: ReadonlyArray<Situation> = [
   },
   ...changesOfRevision,
   ...lifeOf(statefulSets),
-  ...addedAndReplaced({ says: "The current revision", given, ...firstOf(revisions, ["data", "revision"]) }).map(
-    (situation) => ({
-      ...situation,
-      needsNoWork: true,
-      ends: [...withImage(2, "web:1"), ...withStatus({ updatedReplicas: 2, readyReplicas: 2 })]
-    })
-  ),
+  // Of two revisions with one number the younger is the newer, so the copy is rolled out.
+  { ...added(currentRevision), ends: [...bothPodsUpdated, ...withStatus({ currentRevision: own("copy") })] },
+  { ...replaced(currentRevision), needsNoWork: true, ends: bothPodsUpdated },
   ...addedAndReplaced({
     says: "The PVC of a future pod",
     cluster: { hasStorage: true },
