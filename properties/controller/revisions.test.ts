@@ -1,5 +1,5 @@
 /** Revisions that a StatefulSet or a DaemonSet has not created itself. Uses synthetic traces. */
-import { expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { externalActor } from "#properties/framework/history/clients.ts"
 import { nodeOf } from "#properties/testing/history.ts"
 import { manager, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
@@ -68,26 +68,53 @@ it("a StatefulSet may begin a rollout without a new generation only to a revisio
   expect(afterDeleting("web-old")).toContain("although its spec is unchanged")
 })
 
-it("a StatefulSet may replace a current pod only for another revision that has its template", () => {
-  const own = ownedBy("StatefulSet", "web")
-  const revision = (name: string, stored: object) =>
-    objectOf("ControllerRevision", name, { revision: 1, data: { spec: { template: stored } } }, own)
-  const spec = { replicas: 1, selector, template, updateStrategy: { type: "RollingUpdate" } }
-  const status = { observedGeneration: 1, currentRevision: "web-a", updateRevision: "web-a" }
+describe("a StatefulSet beside a second revision", () => {
+  const own = { labels, ...ownedBy("StatefulSet", "web") }
+  const revision = (name: string, number: number, stored: object = template) =>
+    objectOf("ControllerRevision", name, { revision: number, data: { spec: { template: stored } } }, own)
+  const setWith = (replicas: number, generation: number) => {
+    const spec = {
+      replicas,
+      selector,
+      template,
+      updateStrategy: { type: "RollingUpdate" },
+      volumeClaimTemplates: [{ metadata: { name: "data" } }],
+      persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete" }
+    }
+    const status = { observedGeneration: 1, currentRevision: "web-a", updateRevision: "web-a" }
+    return objectOf("StatefulSet", "web", { spec, status }, { generation })
+  }
   const podMeta = { ...own, labels: { ...labels, "controller-revision-hash": "web-a" } }
   const pod = objectOf("Pod", "web-0", { spec: { nodeName: "n" }, status: { phase: "Running" } }, podMeta)
-  const deletionBeside = (other: object, id: string): string =>
+  const beside = (other) =>
     new Outcomes()
       .put(0, "nodes", nodeOf("n"))
-      .put(0, "statefulsets", objectOf("StatefulSet", "web", { spec, status }, { generation: 1 }))
-      .put(0, "controllerrevisions", revision("web-a", template), revision("copy", other))
+      .put(0, "statefulsets", setWith(1, 1))
+      .put(0, "controllerrevisions", revision("web-a", 2), other)
+      .put(0, "persistentvolumeclaims", objectOf("PersistentVolumeClaim", "data-web-0"))
       .put(0, "pods", pod)
-      .event(50_000, "machine/cp-0", { type: "process.started", process: manager })
-      .write(100_000, "delete", "pods", pod)
-      .check(id)
+
   const earlier = { ...template, spec: { containers: [{ name: "main", image: "web:0" }] } }
-  expect(deletionBeside(template, "stateful-set.current-pod-not-deleted")).toBe("held")
-  expect(deletionBeside(template, "cluster.deletion-justified")).toBe("held")
-  expect(deletionBeside(earlier, "stateful-set.current-pod-not-deleted")).toContain("has been desired")
-  expect(deletionBeside(earlier, "cluster.deletion-justified")).toContain("no recent state")
+  const withNewerCopy = () => beside(revision("copy", 3))
+  const withoutRival = {
+    "has another template": () => beside(revision("copy", 3, earlier)),
+    "is older": () => beside(revision("copy", 1)),
+    "was deleted long ago": () => withNewerCopy().drop(1_000, "controllerrevisions", revision("copy", 3))
+  }
+  const started = (outcomes) => outcomes.event(50_000, "machine/cp-0", { type: "process.started", process: manager })
+  const deleted = (outcomes) => started(outcomes).write(100_000, "delete", "pods", pod)
+  const scaledDown = (outcomes) =>
+    started(outcomes).put(99_990, "statefulsets", setWith(0, 2)).write(100_000, "delete", "pods", pod)
+
+  it("may delete a current pod and keep its claim, if the second revision is a newer copy", () => {
+    expect(deleted(withNewerCopy()).check("stateful-set.current-pod-not-deleted")).toBe("rival-revision")
+    expect(deleted(withNewerCopy()).check("cluster.deletion-justified")).toBe("held")
+    expect(scaledDown(withNewerCopy()).check("stateful-set.scaled-down-claim-deleted")).toBe("untested")
+  })
+
+  it.each(Object.entries(withoutRival))("may do neither if the second revision %s", (_, start) => {
+    expect(deleted(start()).check("stateful-set.current-pod-not-deleted")).toContain("has been desired")
+    expect(deleted(start()).check("cluster.deletion-justified")).toContain("no recent state")
+    expect(scaledDown(start()).check("stateful-set.scaled-down-claim-deleted")).toContain("keeps data-web-0")
+  })
 })

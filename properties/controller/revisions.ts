@@ -7,11 +7,13 @@ import { byRevision, type ControllerRevision } from "#model/objects/controller-r
 import { equal } from "#model/objects/equality.ts"
 import type { PodTemplate } from "#model/objects/pod.ts"
 import { defaultTemplate } from "#model/objects/pod/template.ts"
+import { millisOf } from "#model/objects/time.ts"
 import type { ObservedObjects } from "#model/observed.ts"
 import { writersAndFaults } from "#properties/controller/decisions.ts"
 import { namespaceTerminating } from "#properties/controller/dependents.ts"
 import { nameTaken } from "#properties/framework/exemptions.ts"
 import type { History } from "#properties/framework/history.ts"
+import type { PossibleViews } from "#properties/framework/history/possible-views.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
 import { eventually, type Property } from "#properties/framework/property.ts"
 
@@ -67,15 +69,27 @@ export const revisionsWithTemplate = (
     || metadata.name.startsWith(`${owner.metadata.name}-`))
   .filter((revision) => standsFor(revision, owner))
 
+const isNewer = (a: ControllerRevision, b: ControllerRevision): boolean =>
+  (byRevision(a, b) || millisOf(a.metadata.creationTimestamp) - millisOf(b.metadata.creationTimestamp)) > 0
+
 /**
- * True if a StatefulSet has had its template in a revision other than the named one. The controller rolls out the
- * newest of those, and may delete a pod for it before its status names that revision.
+ * Of the revisions with its template, a StatefulSet's controller rolls out the newest. It may delete a pod for that
+ * revision before its status names it. True if some view makes it choose another revision than the named one.
  * Source: statefulset/stateful_set_control.go getStatefulSetRevisions, v1.36.
  */
 export const hasRivalRevision = (
-  history: History, set: ObservedObjects["statefulsets"], name: string | undefined
-): boolean => revisionsWithTemplate(history, set)
-  .some((revision) => revision.metadata.name !== name && hasTemplate(revision, set.spec.template))
+  history: History, views: PossibleViews, set: ObservedObjects["statefulsets"], name: string | undefined
+): boolean => {
+  const { metadata: { namespace, uid }, spec: { selector, template } } = set
+  const isPreferredTo = (rival: ControllerRevision): boolean =>
+    views.versions("controllerrevisions", `${namespace}/${name}`).every((named) =>
+      named !== undefined && controllerOf(named)?.uid === uid && isSelected(selector, named)
+      && hasTemplate(named, template) && isNewer(named, rival))
+  return revisionsWithTemplate(history, set)
+    .filter((revision) => revision.metadata.name !== name && hasTemplate(revision, template))
+    .flatMap((revision) => views.versionsByUid("controllerrevisions", revision.metadata.uid))
+    .some((rival) => rival !== undefined && !isPreferredTo(rival))
+}
 
 /**
  * The revision whose hash a DaemonSet gives its pods: the newest of its own that has its template. If it has none, and

@@ -81,7 +81,7 @@ const claimsScaledDown = (
   const states = views.versions("pods", keyOf(pod)).filter((state) => state !== undefined)
   const isKept = ({ metadata, status }: StatefulSet): boolean => status.observedGeneration === metadata.generation
     && states.every((state) => !isOver(state) && revisionOf(state) === status.updateRevision)
-    && !hasRivalRevision(history, owner, status.updateRevision)
+    && !hasRivalRevision(history, views, owner, status.updateRevision)
   const isScaleDown = views.versions("statefulsets", keyOf(owner)).every((set) =>
     set?.metadata.uid !== owner.metadata.uid
     || (desires(set, ordinal) ? isKept(set) : set.spec.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete"))

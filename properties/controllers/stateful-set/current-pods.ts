@@ -8,12 +8,19 @@ import { keyOf } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { deletionBy, writersAndFaults } from "#properties/controller/decisions.ts"
+import { pastOfWrite } from "#properties/controller/past.ts"
 import { hasRivalRevision } from "#properties/controller/revisions.ts"
 import { recentStatesByName } from "#properties/framework/specification/recent.ts"
 import { desires } from "#properties/controllers/stateful-set/pods.ts"
 import type { History } from "#properties/framework/history.ts"
 import { externalActor } from "#properties/framework/history/clients.ts"
 import { always } from "#properties/framework/property.ts"
+import type { Exemption } from "#properties/framework/property/kinds.ts"
+
+const rivalRevision: Exemption = {
+  name: "rival-revision",
+  reason: "A newer revision has the same template, and the controller may roll it out before its status names it."
+}
 
 const deletes = (_: Pod, { history, line }: { readonly history: History; readonly line: Line }): boolean =>
   deletionBy("statefulsets", history, line) !== undefined
@@ -48,12 +55,14 @@ export const currentPodKept = always({
           one.status.observedGeneration === generation &&
           one.status.updateRevision === set.status.updateRevision
       )
-    if (!isSettled || hasRivalRevision(history, set, set.status.updateRevision)) return true
+    if (!isSettled) return true
     const hadCause = [...recentStatesByName(now.pods, keyOf(pod), at_ms, age_ms)].some(
       (one) =>
         one !== undefined &&
         (revisionOf(one) !== set.status.updateRevision || (isOver(one) && !hasDeletionTimestamp(one)))
     )
-    return hadCause || `was deleted, but has been desired and at ${revisionOf(pod)} since its controller started`
+    if (hadCause) return true
+    if (hasRivalRevision(history, pastOfWrite(history, line)!.views, set, revisionOf(pod))) return rivalRevision
+    return `was deleted, but has been desired and at ${revisionOf(pod)} since its controller started`
   }
 })

@@ -28,7 +28,7 @@ export const isSurplusOfStatefulSet = (past: Past, pod: Pod): boolean => past.ow
   return isOver(pod) || !isDesired(set, ordinal)
     || (type !== "OnDelete" && ordinal >= startOf(set) + (rollingUpdate?.partition ?? 0)
       && (revisionOf(pod) !== set.status.updateRevision || !hasTemplateOf(past, set, pod)
-        || hasRivalRevision(past.history, set, revisionOf(pod))))
+        || hasRivalRevision(past.history, past.views, set, revisionOf(pod))))
 })
 
 /** The garbage collector deletes a claim, and with it the data, once the owner is gone. */

@@ -5,7 +5,7 @@ import { ownParts as ofStatefulSets } from "#impl/controllers/stateful-set.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { type NearMiss, shortInput } from "#properties/harness/dev/strength/near-misses/near-miss.ts"
 import { withGenericDelay } from "#properties/harness/engine/bugs/generic-delays.ts"
-import { create, workload } from "#properties/harness/engine/generators/sessions/steps.ts"
+import { create, list, workload } from "#properties/harness/engine/generators/sessions/steps.ts"
 
 const templateOf = (image: string): object => ({ containers: [{ name: "main", image }] })
 
@@ -20,6 +20,29 @@ const scaledDuringRollout = shortInput({
 })
 
 const statefulSet = create("statefulsets", workload("db", { replicas: 1, serviceName: "db" }))
+
+/** The copy has a lower number than the original. The controller starts again after the pod has become Ready. */
+const revisionCopied = shortInput({
+  operations: [
+    { at_ms: 5_000, type: "api.session", topic: "statefulSet.created", steps: [statefulSet] },
+    {
+      at_ms: 40_000,
+      type: "api.session",
+      topic: "revision.copied",
+      steps: [
+        { ...list("controllerrevisions"), as: "found" },
+        create("controllerrevisions", {
+          metadata: { name: "copy", labels: "{{found.items.0.metadata.labels}}" },
+          data: "{{found.items.0.data}}",
+          revision: 0
+        })
+      ]
+    }
+  ],
+  faults: [{ at_ms: 25_000, type: "process.crash", process: "controller-manager/0", restart_ms: 100 }],
+  topology: { resources: ["statefulsets", "controllerrevisions"] },
+  safety_ms: 45_000
+})
 
 const claim = { at_ms: 5_000, type: "claim.create", name: "data", storageClass: "immediate", mode: "ReadWriteOnce" }
 const writer = { at_ms: 6_000, type: "writer.create", name: "writer", claim: "data" }
@@ -93,6 +116,21 @@ export const nearMisses: ReadonlyArray<NearMiss> = [
         podFor: (...inputs) => {
           const pod = ofStatefulSets.podFor(...inputs)
           return { ...pod, spec: { ...pod.spec, containers: [{ name: "main", image: "web:2" }] } }
+        }
+      }
+    }
+  },
+  {
+    allowance: "rival-revision",
+    behaviour: "a StatefulSet replaces its pod for an older revision with the same template",
+    violates: "stateful-set.current-pod-not-deleted",
+    input: revisionCopied,
+    parts: {
+      statefulSet: {
+        act: (sync, input, services) => {
+          const hasCopy = [...input.view.of("controllerrevisions").values()].length > 1
+          const condemned: typeof ofStatefulSets.condemned = (_, owned) => (hasCopy ? owned : [])
+          return ofStatefulSets.act(sync, { ...input, parts: { ...input.parts, condemned } }, services)
         }
       }
     }
