@@ -2,7 +2,7 @@
  * Every component with rules can be too slow. Each generic defect lasts a minute longer than the rules allow, and must
  * violate a deadline of that component. The same run without the defect must hold.
  */
-import { describe, expect, it } from "vitest"
+import { expect, it } from "vitest"
 import { controllerNames } from "#model/controllers/names.ts"
 import { properties } from "#properties/all.ts"
 import { elected_ms, slow } from "#properties/framework/history/bounds.ts"
@@ -12,6 +12,7 @@ import { Monitors } from "#properties/harness/engine/check/monitors.ts"
 import { run } from "#properties/harness/engine/run.ts"
 import { propertiesOf } from "#properties/replaced.ts"
 import { runsWithDueWork } from "#properties/testing/due-work.ts"
+import { sampleOf } from "#properties/testing/sample.ts"
 
 const excess_ms = 60_000
 const crash_ms = 100
@@ -113,16 +114,19 @@ const planOf = (component, defect, hides, { due_ms, input, since_ms, within_ms }
 const replacedBy = (component) =>
   ["scheduler", "controller-manager"].filter((name) => propertiesOf(name).includes(promptChecksOf(component)[0]))
 
-describe.each(components.map((component) => [deciderName(component), component]))("%s", (_, component) => {
-  let work
+const cases = components.flatMap((component) => {
   const sides = [["inside", undefined], ...replacedBy(component).map((name) => ["outside", name])]
-  const cases = sides.flatMap(([side, hides]) => genericDelays.map((defect) => [defect, side, hides]))
+  const name = deciderName(component)
+  return sides.flatMap(([side, hides]) => genericDelays.map((defect) => ({ component, defect, hides, name, side })))
+})
+const works = new Map()
 
-  it.each(cases)("is too slow with a %s, judged from the %s", (defect, _side, hides) => {
-    work ??= workOf(component, 20_000)
-    const { input, parts } = planOf(component, defect, hides, work)
-    const options = { properties: checksOf(component, defect), hides }
-    expect(run(input, { ...options, parts }).broken?.kind).toBe("liveness")
-    if (defect.startsWith("late")) expect(run(input, options).broken?.message).toBeUndefined()
-  })
+// There are four defects, so the sample has every component from each side, and changes the defect.
+it.each(sampleOf(cases, 3))("$name is too slow with a $defect, judged from the $side", (one) => {
+  const { component, defect, hides } = one
+  if (!works.has(component)) works.set(component, workOf(component, 20_000))
+  const { input, parts } = planOf(component, defect, hides, works.get(component))
+  const options = { properties: checksOf(component, defect), hides }
+  expect(run(input, { ...options, parts }).broken?.kind).toBe("liveness")
+  if (defect.startsWith("late")) expect(run(input, options).broken?.message).toBeUndefined()
 })

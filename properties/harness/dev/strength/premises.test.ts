@@ -11,10 +11,41 @@ import { Run } from "#properties/harness/engine/run.ts"
 import { situationInput, writtenCases } from "#properties/harness/engine/suite/situations.ts"
 import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
 
+/**
+ * These inputs of the corpus and these cases are the first to reach a premise, but come late in their lists. Playing
+ * them early only saves time. If a name is out of date, the test goes on with the other inputs.
+ */
+const early = new Set([
+  "distilled-5b1eb489",
+  "distilled-3beb3ae6",
+  "distilled-5c6b6c3a",
+  "distilled-e8a9d8ec",
+  "distilled-2ba09634",
+  "distilled-e9233737",
+  "distilled-48368afa",
+  "claim-read-without-response",
+  "pods-read-at-revision-of-namespaces",
+  "revision-label-reported",
+  "pod-gc.node  quarantined --nodeQuarantine.checked [isThere]--> present",
+  "replica-set-66267e",
+  "replication-cb6c56",
+  "quota-70ca32",
+  "scheduler-ca8625",
+  "scheduler-738093",
+  "scheduler-6c0807",
+  "stateful-set-878947",
+  "resource-claim-949408"
+])
+
 function* storedInputs() {
+  const situations = runsOf(writtenCases(), "virtual").map((cases) => ({
+    name: cases[0].id,
+    input: situationInput(cases, 1)
+  }))
+  const named = [...wholeCorpus(), ...situations]
   for (const input of rarePremises) yield input()
-  for (const { input } of wholeCorpus()) yield input
-  for (const cases of runsOf(writtenCases(), "virtual")) yield situationInput(cases, 1)
+  for (const { input, name } of named) if (early.has(name)) yield input
+  for (const { input, name } of named) if (!early.has(name)) yield input
   for (const { input } of plantedInputs().values()) yield decodeRunInput(input)
 }
 

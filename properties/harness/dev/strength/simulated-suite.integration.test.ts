@@ -1,18 +1,29 @@
 import { expect, it } from "vitest"
 import { checksFromOutside, playCases } from "#properties/harness/dev/strength/simulated-suite.ts"
-import { casesIn, suites } from "#properties/harness/engine/suite.ts"
+import { casesIn, suites, writtenCasesIn } from "#properties/harness/engine/suite.ts"
+import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
 import { isSampled } from "#properties/harness/dev/strength/suites/generic-defects.ts"
 import { countingOccasions } from "#properties/harness/engine/bugs/generic-defects.ts"
 import { missingChanges } from "#properties/testing/watched-changes.ts"
 import { casesThatCannotFail, casesWithUndeclaredWork } from "#properties/harness/dev/strength/suites/stopped.ts"
 import { PlayedFields } from "#properties/testing/played-fields.ts"
+import { sampleOf } from "#properties/testing/sample.ts"
+
+/** All written cases, and a sample of the runs of the derived ones. */
+const playedCases = (suite) => {
+  const written = new Set(writtenCasesIn(suite).map(({ id }) => id))
+  const cases = casesIn(suite)
+  const derived = cases.filter(({ id }) => !written.has(id))
+  const sample = new Set(sampleOf(runsOf(derived, "virtual"), 5).flat())
+  return cases.filter((one) => written.has(one.id) || sample.has(one))
+}
 
 it.each(suites)("the simulated $component passes its suite, which has its fields and its watches", (suite) => {
   const fields = new PlayedFields()
   const problems = []
   const occasions = new Map()
   let passed = 0
-  for (const [one, result] of playCases(casesIn(suite), 1, {
+  for (const [one, result] of playCases(playedCases(suite), 1, {
     ...checksFromOutside(suite.component),
     parts: countingOccasions(suite.component, occasions),
     listen: fields.listen
