@@ -8,7 +8,7 @@ import { beforeAll, describe, expect, it } from "vitest"
 import { newDirectory } from "#properties/testing/cli.ts"
 import { sourceCopy } from "#properties/testing/source-copy.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { sampleOf } from "#properties/testing/sample.ts"
+import { itUnlessSampled, sampleOf } from "#properties/testing/sample.ts"
 
 const { devDependencies } = JSON.parse(readFileSync(packageFile("package.json"), "utf8"))
 
@@ -219,7 +219,7 @@ describe("pnpm", () => {
     succeeds(directory, env, commandIn("docs/getting-started.md", /`(pnpm add .*?)`/))
     expect(succeeds(directory, env, `pnpm exec plimsoll replay ${golden}`)).toMatch(/^same: /)
   })
-  it("installs and builds a checkout, which names the build while it lacks one", () => {
+  itUnlessSampled("installs and builds a checkout, which names the build while it lacks one", () => {
     const env = withManager("pnpm12", nodes[24])
     const checkout = sourceCopy()
     const page = "node properties/plimsoll.js show traces/golden.ndjson --html page.html"

@@ -11,6 +11,7 @@ import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { ControlPlane } from "#properties/testing/control-plane.ts"
 import { enterFileTree } from "#properties/testing/file-tree.ts"
 import { service, workload } from "#properties/testing/manifest-check.ts"
+import { sampleOf } from "#properties/testing/sample.ts"
 
 const directory = copyOfCases("delivery")
 const cases = casesOf("delivery")
@@ -76,12 +77,14 @@ describe("Helm on a real API server", () => {
   })
 })
 
-it.each([
+const codesWithHelm3 = [
   ["apply-conflict", 0],
-  ["becomes-hook", 2],
   ["release-state", 0],
+  ["becomes-hook", 2],
   ["upgrade-only", 2]
-])("Helm 3 on %s gives %i", async (name, code) => {
+]
+
+it.each(sampleOf(codesWithHelm3, 2))("Helm 3 on %s gives %i", async (name, code) => {
   stubEnv({ PATH: [packageFile(".ci/tools/helm3/bin"), process.env.PATH].join(delimiter) })
   expect(execFileSync("helm", ["version", "--short"]).toString()).toMatch(/^v3/)
   const { status, stdout } = await inDirectory(

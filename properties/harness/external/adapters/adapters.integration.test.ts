@@ -8,7 +8,7 @@ import { firstSyncNotRetried } from "#properties/known-defects/first-sync-not-re
 import { movedSliceProxied } from "#properties/known-defects/moved-slice-proxied.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
-import { itUnlessSampled } from "#properties/testing/sample.ts"
+import { itUnlessSampled, sampleOf } from "#properties/testing/sample.ts"
 
 const directory = newDirectory()
 beforeAll(() => void vi.stubEnv("GOFLAGS", GOFLAGS))
@@ -33,12 +33,16 @@ const check = async (component: string, ...words: Array<string>) => {
   return { status, ...JSON.parse(stdout) }
 }
 
-it.each([
-  ["scheduler", "preemption", "scheduler.bound-node-feasible", "pkg/scheduler"],
-  ["controller-manager", "deployments", "deployment.writes-match-cache", "pkg/controller/deployment"],
+// The sample leaves out the scheduler and the controller manager, which also play a part of their suites.
+const campaigns = [
   ["cloud-controller-manager", "balancers", "route.routes-follow-nodes", "controllers/service"],
-  ["kube-proxy", "services", "kube-proxy.rules-match-cache", "pkg/proxy/iptables"]
-])("a short campaign of the real %s holds, and repeats exactly", async (component, area, property, covered) => {
+  ["scheduler", "preemption", "scheduler.bound-node-feasible", "pkg/scheduler"],
+  ["kube-proxy", "services", "kube-proxy.rules-match-cache", "pkg/proxy/iptables"],
+  ["controller-manager", "deployments", "deployment.writes-match-cache", "pkg/controller/deployment"]
+]
+
+it.each(sampleOf(campaigns, 2))("a short campaign of the real %s holds, and repeats exactly", async (...campaign) => {
+  const [component, area, property, covered] = campaign
   const { conformancePage, coverage, status } = await check(
     component,
     "--runs=1",

@@ -75,7 +75,7 @@ it("a scenario shows a defect that the simulator lacks", { timeout }, async () =
   expect((await inProcess("show", kubernetes.trace, "--html", join(directory, "defect.html"))).status).toBe(0)
 })
 
-const reports = sampleOf(globSync("examples/known-defects/*.md").sort(), 5)
+const reports = sampleOf(globSync("examples/known-defects/*.md").sort().toReversed(), 5)
 
 it.each(reports)("the command of %s shows its defect", { timeout }, async (file) => {
   const [, command] = /^npx plimsoll (.+)$/m.exec(readFileSync(file, "utf8"))
