@@ -33,6 +33,14 @@ export const retryBackoff: Exemption = {
   reason: "After a failed attempt a component waits for a back-off before it tries again."
 }
 
+/** ASSUMED: no run and no recording lasts for a year. */
+export const longestTimer_ms: number = 365 * 24 * 3_600_000
+
+export const endlessTimer: Exemption = {
+  name: "endless-timer",
+  reason: "The work is due only after more than a year, as with the largest threshold of a probe."
+}
+
 export const nameTaken: Exemption = {
   name: "name-taken",
   reason: "The object that the controller has to create has a fixed name, and another owner's object has that name."

@@ -5,7 +5,7 @@
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { type AnyWrite, conditionsFor, stateCondition, type Unmet, unmetBy, type Work } from "#model/specification.ts"
-import { retryBackoff } from "#properties/framework/exemptions.ts"
+import { endlessTimer, longestTimer_ms, retryBackoff } from "#properties/framework/exemptions.ts"
 import { type History, isChange, type Part } from "#properties/framework/history.ts"
 import { caughtUp_ms, slow, viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { kindOfWriter, writerOf } from "#properties/framework/history/clients.ts"
@@ -337,6 +337,7 @@ export class Watch implements Part {
     const failures = this.failuresDelaying(subject, item)
     const exempt: Array<Postponement> = []
     if (work.obstacle !== undefined) exempt.push({ exemption: work.obstacle, until_ms: Infinity })
+    if (timer_ms > longestTimer_ms) exempt.push({ exemption: endlessTimer, until_ms: Infinity })
     const now_ms = this.#history.end_ms ?? this.#history.at_ms
     // The observer of a node's component may know of a wait although no request has failed.
     if (

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { judging } from "#properties/harness/engine/mode/checks.ts"
-import { run } from "#properties/harness/engine/run.ts"
+import { Run, run } from "#properties/harness/engine/run.ts"
 import {
   createdBy,
   creating,
@@ -105,6 +105,15 @@ it.each([
 ])("%s holds with another value in %s %s", (id, resource, path, value) => {
   const varied = withField(caseWithId(id), resource, { path: path.split("."), value })
   expect(run(situationInput([varied], 1), judging().options).broken?.message).toBeUndefined()
+})
+
+it("a run does not wait for a probe with the largest threshold, and counts it as unchecked", () => {
+  const path = ["spec", "containers", "readinessProbe", "successThreshold"]
+  const varied = withField(caseWithId("kubelet-cc9ed2"), "pods", { path, value: 2 ** 31 - 1 })
+  const played = new Run(situationInput([varied], 1), judging().options)
+  while (played.step());
+  expect(played.result().verdict).toBe("held")
+  expect(played.cases()["kubelet.readiness-follows-probe"].exempted).toEqual({ "endless-timer": 1 })
 })
 
 it.each([1, 2, 3, 4, 5, 6])("a volume may stay for a running pod whose claim was removed (seed %i)", (seed) => {

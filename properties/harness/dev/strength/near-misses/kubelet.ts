@@ -32,6 +32,14 @@ const hangsAfterHook = shortInput({
   safety_ms: 120_000
 })
 
+const readyAfter = (successThreshold: number, name: string, port: number): object => ({
+  ...main,
+  name,
+  args: [`--port=${port}`],
+  readinessProbe: { httpGet: { port }, periodSeconds: 1, successThreshold }
+})
+const largestThreshold = 2 ** 31 - 1
+
 const sidecar = { ...main, name: "proxy", restartPolicy: "Always" }
 const worker = { name: "worker", image: "job:1", args: ["--run-ms=3600000"] }
 const crasher = { name: "crasher", image: "crasher:1", args: ["--run-ms=3000"] }
@@ -58,6 +66,16 @@ export const nearMisses: ReadonlyArray<NearMiss> = [
     violates: "kubelet.liveness-failure-kills",
     input: hangsAfterHook,
     parts: { kubelet: { thresholds: ({ failureThreshold = 3 }) => ({ success: 1, failure: failureThreshold + 15 }) } }
+  },
+  {
+    allowance: "endless-timer",
+    behaviour: "a container never becomes ready, because another one has the largest successThreshold",
+    violates: "kubelet.readiness-follows-probe",
+    input: shortInput({
+      operations: [pod({ containers: [readyAfter(largestThreshold, "never", 8080), readyAfter(60, "slow", 8081)] })],
+      safety_ms: 30_000
+    }),
+    parts: { kubelet: { thresholds: () => ({ success: largestThreshold, failure: 3 }) } }
   },
   {
     allowance: "recent-change",
