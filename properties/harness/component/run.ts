@@ -109,7 +109,7 @@ const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.E
     const commands = commandsIn(program.command, replaced)
     const older = yield* olderCommand(flags, program, context, adapterSource(setup))
     if (replaced === "etcd") requireMachines(program, older)
-    const { changes } = program.built ?? {}
+    const { changes } = program.built ?? program.adapterBuild ?? {}
     const code = clock === "real" ? undefined : yield* codeOf(yield* listing(commands, replaced), changes)
     const turn_max_ms = flags.turnSeconds * 1_000
     const isConfined = program.hostAccess === undefined
@@ -127,7 +127,7 @@ const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.E
       olderCommand: older
     }
     // --minutes does not count a build, unless it only finds that an adapter is up to date.
-    const isCompiled = program.adapters === undefined ? program.built !== undefined : program.built!.hasCompiled
+    const isCompiled = program.built !== undefined || program.adapterBuild?.hasCompiled === true
     const hasBuilt = isCompiled || older !== undefined || flags.confirm
     const began_ms = hasBuilt ? performance.now() : context.began_ms
     const jobs = jobsOf(setup, cast)

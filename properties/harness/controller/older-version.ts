@@ -23,7 +23,7 @@ export interface Source {
     directory: string,
     progress: (done: number, text: string) => void,
     options: BuildOptions
-  ) => Effect.Effect<Built, BadInput>
+  ) => Effect.Effect<Pick<Built, "binary">, BadInput>
 }
 
 /** A binary that is built goes into `directory`. Rejects with BadInput. */

@@ -1,11 +1,15 @@
 /** Builds the adapters that take the places of components when the user gives no command. */
+import { existsSync } from "node:fs"
+import { join } from "node:path"
 import { Effect, type Scope } from "effect"
 import { componentsIn, isNodeAgent, partsOf, type Replaceable, type Replaced } from "#model/events/replaceable.ts"
 import { requireIsolation } from "#properties/harness/external/adapters/isolation.ts"
+import { keptDirectory } from "#properties/harness/external/adapters/kept-binaries.ts"
 import { adapterPackage, type Version } from "#properties/harness/external/adapters/module.ts"
 import { type Adapter, adapters, counterparts } from "#properties/harness/external/adapters/table.ts"
 import { buildGo, type BuildOptions, type Built } from "#properties/harness/external/go/build.ts"
-import { ownModuleVariables } from "#properties/harness/external/go/toolchain.ts"
+import { keptLink } from "#properties/harness/external/go/cache.ts"
+import { inCache, ownModuleVariables } from "#properties/harness/external/go/toolchain.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { privateCopy, type Program } from "#properties/harness/external/program.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
@@ -49,24 +53,36 @@ export const buildNotice = (say: ModeContext["say"]): (() => void) => {
   }
 }
 
+export interface BuiltAdapter extends Pick<Built, "binary" | "changes" | "hasCompiled"> {
+  readonly label: string
+}
+
+/** Only a release with the adapter's usual counters is kept. A user's checkout may change between two commands. */
+const isKept = ({ coverPackages }: Adapter, { source }: Version, options: BuildOptions): boolean =>
+  source === undefined && options.coverChangesSince === undefined && options.coverPackages === coverPackages
+
 export const buildAdapter = (
   adapter: Adapter,
   version: Version,
   progress: Progress,
   options: BuildOptions
-): Effect.Effect<Built & { readonly label: string }, BadInput> =>
+): Effect.Effect<BuiltAdapter, BadInput> =>
   Effect.gen(function* () {
     progress(0, `preparing the adapter for ${adapter.directory}`)
-    const { label, path } = yield* adapterPackage(adapter, version, options.beforeLongWork)
-    const name = adapter.directory === adapter.project.name ? label : `${adapter.directory} of ${label}`
-    const built = yield* buildGo(path, progress, {
+    const main = yield* adapterPackage(adapter, version, options.beforeLongWork)
+    const label = adapter.directory === adapter.project.name ? main.label : `${adapter.directory} of ${main.label}`
+    const kept = isKept(adapter, version, options) ? join(yield* keptDirectory(main), adapter.directory) : undefined
+    if (kept !== undefined && existsSync(kept)) return { binary: kept, changes: undefined, hasCompiled: false, label }
+
+    const { binary, changes, hasCompiled, unsupported } = yield* buildGo(main.path, progress, {
       ...options,
-      name,
+      name: label,
       repository: version.source,
       variables: yield* ownModuleVariables()
     })
-    if (built.unsupported !== undefined) return yield* new BadInput({ message: built.unsupported })
-    return { ...built, label: name }
+    if (unsupported !== undefined) return yield* new BadInput({ message: unsupported })
+    if (kept !== undefined) yield* inCache(() => keptLink(binary, kept))
+    return { binary, changes, hasCompiled, label }
   })
 
 /** The commands of two components have `--` between them, as on the command line. */
@@ -101,7 +117,10 @@ export const adapterProgram = (
     return {
       command: programs.flatMap(({ command }, index) => (index === 0 ? command : ["--", ...command])),
       whyReal: undefined,
-      built: { ...programs[0]!.built, hasCompiled: programs.some(({ built }) => built.hasCompiled) },
+      adapterBuild: {
+        changes: programs[0]!.built.changes,
+        hasCompiled: programs.some(({ built }) => built.hasCompiled)
+      },
       adapters: programs.map(({ built }) => built.label)
     }
   })

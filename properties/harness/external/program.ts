@@ -22,8 +22,10 @@ interface Surroundings {
 
 export interface Program extends Surroundings {
   readonly command: ReadonlyArray<string>
-  /** Present with --go, and for an adapter. */
+  /** Present with --go. */
   readonly built?: Built
+  /** Present if the program is Plimsoll's own. */
+  readonly adapterBuild?: Pick<Built, "changes" | "hasCompiled">
   /** The names of the adapters, if the program is Plimsoll's own. */
   readonly adapters?: ReadonlyArray<string>
 }

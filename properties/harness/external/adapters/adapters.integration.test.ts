@@ -1,9 +1,12 @@
 /** `check --without` with the adapters of Kubernetes' components. etcd and the kubelet have tests of their own. */
 import { execFileSync } from "node:child_process"
+import { hash } from "node:crypto"
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
+import { Effect } from "effect"
 import { afterAll, beforeAll, expect, it, vi } from "vitest"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { adapterFor, buildAdapter } from "#properties/harness/external/adapter-program.ts"
 import { firstSyncNotRetried } from "#properties/known-defects/first-sync-not-retried.ts"
 import { movedSliceProxied } from "#properties/known-defects/moved-slice-proxied.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
@@ -60,6 +63,20 @@ it.each(sampleOf(campaigns, 2))("a short campaign of the real %s holds, and repe
 it.each([firstSyncNotRetried, movedSliceProxied])("the real kube-proxy shows $name", async ({ says, scenario }) => {
   const { report, status } = await check("kube-proxy", "-f", scenario)
   expect([status, report.knownDefects]).toMatchObject([0, [{ says }]])
+})
+
+it("keeps the binary of a release, which a build with other counters neither uses nor changes", async () => {
+  const adapter = adapterFor("kube-proxy")
+  const build = async (coverPackages) => {
+    const steps = []
+    const progress = (_, text) => steps.push(text)
+    const { binary } = await Effect.runPromise(buildAdapter(adapter, {}, progress, { coverPackages }))
+    return { digest: hash("sha256", readFileSync(binary)), askedGo: steps.some((text) => text.startsWith("building")) }
+  }
+  const { digest } = await build(adapter.coverPackages)
+  const other = await build(["k8s.io/kubernetes/pkg/proxy"])
+  expect([other.askedGo, other.digest === digest]).toEqual([true, false])
+  expect(await build(adapter.coverPackages)).toEqual({ digest, askedGo: false })
 })
 
 const findsMistakeInCheckout = async () => {
