@@ -8,6 +8,7 @@ import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { commitAll } from "#properties/testing/git-repository.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
+import { itUnlessSampled } from "#properties/testing/sample.ts"
 import { smallRun } from "#properties/testing/small-run.ts"
 import { formatVersion } from "#traces/format.ts"
 
@@ -104,7 +105,7 @@ it.each([
   })
 })
 
-it("a campaign plays the corpus and variations, saves what is new, and gives the coverage by package", async () => {
+itUnlessSampled("a campaign plays the corpus and variations, saves what is new, and gives its coverage", async () => {
   const corpus = join(directory, "corpus")
   const flags = [
     "--seed",
@@ -131,4 +132,4 @@ it("a campaign plays the corpus and variations, saves what is new, and gives the
   const page = readFileSync(conformancePage, "utf8")
   expect(page).toMatch(new RegExp(`example.com/job</code></td>\\s*<td>${statements}</td>\\s*<td>${covered}</td>`))
   expect(page).not.toContain(directory)
-}, 600_000)
+})

@@ -6,7 +6,7 @@ import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { sampleOf } from "#properties/testing/sample.ts"
 
-describe.each(Object.entries({ claims: 4, api: 4, manifests: 4, fields: 1 }))("%s", (folder, every) => {
+describe.each(Object.entries({ claims: 6, api: 4, manifests: 4, fields: 1 }))("%s", (folder, every) => {
   const fixtures = packageFile(`traces/fixtures/${folder}`)
   const rows = sampleOf(readFileSync(join(fixtures, "cases.tsv"), "utf8").trim().split("\n").slice(1), every)
   const previous = process.cwd()

@@ -8,6 +8,7 @@ import { afterAll, expect, it } from "vitest"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { inProcess, launcher, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
+import { itUnlessSampled } from "#properties/testing/sample.ts"
 
 const out = newDirectory()
 afterAll(() => rmSync(out, { recursive: true }))
@@ -36,7 +37,7 @@ it("holds for the example on virtual time, and each trial repeats in any worker"
     .toMatchObject({ status: 0, clock: "virtual", faults, selfCheck: { repeated: 11, divergences: [] } })
 })
 
-it("holds for the example in real time", async () => {
+itUnlessSampled("holds for the example in real time", async () => {
   const flags = ["--clock", "real", "--faults", "merge-steps,crash,lose-lease", "--runs", "3"]
   expect(await check("-f", scaling, ...operator, ...flags, "--", "--lease", "4s"))
     .toMatchObject({ status: 0, clock: "real", faults: { "merge-steps": 1, "lose-lease": 2 },

@@ -51,7 +51,7 @@ it("knows every example", () => {
   expect(readdirSync(packageFile("examples/manifests")).sort()).toEqual(Object.keys(examples))
 })
 
-it.each(sampleOf(Object.entries(examples), 2))("finds %s, and its fix holds", async (name, [id, reason, word]) => {
+it.each(sampleOf(Object.entries(examples), 3))("finds %s, and its fix holds", async (name, [id, reason, word]) => {
   const { findings: [finding], lines, report, status } = await check(name, "broken")
   expect(finding).toMatchObject({ id, message: expect.stringContaining(reason), isMinimal: true })
   expect(status).toBe(finding.kind === "safety" ? 1 : 2)

@@ -2,6 +2,7 @@
 import { expect, it } from "vitest"
 import { inProcess } from "#properties/testing/cli.ts"
 import { enterFileTree } from "#properties/testing/file-tree.ts"
+import { itUnlessSampled } from "#properties/testing/sample.ts"
 
 const findingsFor = async (values: string, template: string, runs = 12) => {
   enterFileTree({
@@ -243,7 +244,7 @@ it.each(cases)("finds nothing without $name", async ({ right, template, values =
   expect(await findingsFor(values, template(right))).toEqual([])
 })
 
-it("finds three settings among forty, past the chart's refusal of one and a value that it requires", async () => {
+itUnlessSampled("finds three settings among forty, past a refused one and a required value", async () => {
   const names = Array.from({ length: 40 }, (_, index) => `k${index}`)
   const entries = names.map((name) => `  ${name}: "{{ .Values.${name} }}"`).join("\n")
   const template = `{{ if .Values.k1 }}{{ fail "unsupported" }}{{ end }}
