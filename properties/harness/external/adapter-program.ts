@@ -8,7 +8,7 @@ import { keptDirectory } from "#properties/harness/external/adapters/kept-binari
 import { adapterPackage, type Version } from "#properties/harness/external/adapters/module.ts"
 import { type Adapter, adapters, counterparts } from "#properties/harness/external/adapters/table.ts"
 import { buildGo, type BuildOptions, type Built } from "#properties/harness/external/go/build.ts"
-import { keptLink } from "#properties/harness/external/go/cache.ts"
+import { keptCopy } from "#properties/harness/external/go/cache.ts"
 import { inCache, ownModuleVariables } from "#properties/harness/external/go/toolchain.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { privateCopy, type Program } from "#properties/harness/external/program.ts"
@@ -81,7 +81,7 @@ export const buildAdapter = (
       variables: yield* ownModuleVariables()
     })
     if (unsupported !== undefined) return yield* new BadInput({ message: unsupported })
-    if (kept !== undefined) yield* inCache(() => keptLink(binary, kept))
+    if (kept !== undefined) yield* inCache(() => keptCopy(binary, kept))
     return { binary, changes, hasCompiled, label }
   })
 

@@ -1,6 +1,6 @@
 /** Keeps overlays and binaries between commands. .ci/install-tools imports this before `npm ci` has ended. */
 import { createHash } from "node:crypto"
-import { existsSync, linkSync, mkdirSync, renameSync, symlinkSync, writeFileSync } from "node:fs"
+import { constants, copyFileSync, existsSync, mkdirSync, renameSync, symlinkSync, writeFileSync } from "node:fs"
 import { homedir } from "node:os"
 import { dirname, join, resolve, sep } from "node:path"
 
@@ -22,9 +22,9 @@ const createOnce = (path: string, create: (temporary: string) => void): string =
 
 const cachedText = (text: string): string => createOnce(cachePath("overlay", text), (path) => writeFileSync(path, text))
 
-/** Keeps a binary under `path`. Go replaces a binary with a new file, so a later build leaves the link as it is. */
-export const keptLink = (binary: string, path: string): string =>
-  createOnce(path, (temporary) => linkSync(binary, temporary))
+/** Keeps a copy of a binary under `path`, because the next build of its package replaces the binary. */
+export const keptCopy = (binary: string, path: string): string =>
+  createOnce(path, (temporary) => copyFileSync(binary, temporary, constants.COPYFILE_FICLONE))
 
 /** A directory with these texts, by their relative paths. */
 export const cachedDirectory = (kind: string, files: ReadonlyMap<string, string>): string => {
