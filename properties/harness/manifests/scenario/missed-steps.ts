@@ -14,9 +14,12 @@ export interface MissedStep {
   readonly message: string
 }
 
+/** The step `loseRegistry` gives only the type of its fault. */
+type WrittenFault = Fault | Pick<FaultOf<"registry.fail">, "type">
+
 interface Injection {
   readonly number: number
-  readonly fault: Fault
+  readonly fault: WrittenFault
   /** The id that the run has given to the fault. Undefined until it fires. */
   id?: number
   isInForce: boolean
@@ -24,7 +27,7 @@ interface Injection {
 }
 
 /** The event of a request's fault names the verb and the resource of the request, also if the step leaves them open. */
-const isFiringOf = (written: Fault, fired: Fault): boolean =>
+const isFiringOf = (written: WrittenFault, fired: Fault): boolean =>
   Object.entries(written).every(
     ([field, value]) =>
       field === "id" || field === "at_ms" || JSON.stringify(value) === JSON.stringify(Reflect.get(fired, field))
@@ -32,6 +35,10 @@ const isFiringOf = (written: Fault, fired: Fault): boolean =>
 
 /** An API server watches every resource in etcd. */
 const isApiServer = (process: string): boolean => process.startsWith("api-server/")
+
+/** A container that is created from an image on its node counts too, because it shows that the pod needs no pull. */
+const needsImage = ({ type }: Line["event"]): boolean =>
+  type === "container.created" || type === "image.pullBegan" || type === "image.pullFailed"
 
 const requestText = ({ namespace, nth, process, resource, verb }: FaultOf<"request.fail">): string => {
   const request = [verb, "request", resource && `for ${resource}`, namespace && `in the namespace ${namespace}`]
@@ -42,6 +49,7 @@ const requestText = ({ namespace, nth, process, resource, verb }: FaultOf<"reque
 const whyMissed = ({ fault, id }: Injection): string => {
   if (id === undefined) return fault.type === "request.fail" ? `never fired: ${requestText(fault)}` : "never fired"
   if (fault.type === "containers.kill") return `hit nothing: no pod was on ${fault.machine}`
+  if (fault.type === "registry.fail") return "hit nothing: while it lasted, no container needed an image"
   const { process, resource = "any resource" } = fault as FaultOf<"watch.hold">
   return `hit nothing: while it lasted, no watch of ${process} had an event of ${resource}`
 }
@@ -80,12 +88,15 @@ export class MissedSteps {
     else if (event.type === "fault.ended") {
       const ended = this.#injections.find(({ id }) => id === event.fault.id)
       if (ended !== undefined) ended.isInForce = false
-    } else if (isChange(event)) this.#onCommit(event.resource)
+    } else if (needsImage(event)) this.#onImageNeeded()
+    else if (isChange(event)) this.#onCommit(event.resource)
   }
 
   #onStep(number: number, step: Step): void {
     this.#steps.set(number, step)
-    if (step.type === "inject") this.#injections.push({ number, fault: step.fault, isInForce: false, hasHit: false })
+    const waiting = { number, isInForce: false, hasHit: false }
+    if (step.type === "inject") this.#injections.push({ ...waiting, fault: step.fault })
+    if (step.type === "loseRegistry") this.#injections.push({ ...waiting, fault: { type: "registry.fail" } })
   }
 
   #onFired(fired: Fault): void {
@@ -94,7 +105,14 @@ export class MissedSteps {
     injection.id = fired.id
     injection.isInForce = true
     if (fired.type === "containers.kill") injection.hasHit = this.#hasPodOn(fired.machine)
-    else injection.hasHit = fired.type !== "watch.hold" || this.#hitsAtOnce(fired)
+    else if (fired.type === "watch.hold") injection.hasHit = this.#hitsAtOnce(fired)
+    else injection.hasHit = fired.type !== "registry.fail"
+  }
+
+  #onImageNeeded(): void {
+    for (const injection of this.#injections) {
+      injection.hasHit ||= injection.isInForce && injection.fault.type === "registry.fail"
+    }
   }
 
   #hasPodOn(machine: string): boolean {
