@@ -1,5 +1,6 @@
 /**
  * A Vitest reporter. For each tier it prints the slowest files, and the number of cases that samples have left out.
+ * For a failed file whose samples rotate, it prints the command that plays the same samples.
  * In CI it fails the run if a test was skipped, so that a missing tool or file is noticed.
  */
 import type { Reporter, TestModule } from "vitest/node"
@@ -25,11 +26,19 @@ const summaryOf = (tier: string, files: ReadonlyArray<TestModule>): ReadonlyArra
   ]
 }
 
+const repeatCommandsOf = (file: TestModule): ReadonlyArray<string> => {
+  const { rotation } = file.meta() as { rotation?: number }
+  if (rotation === undefined || file.ok()) return []
+  const tests = process.env["PLIMSOLL_TESTS"] === "all" ? "PLIMSOLL_TESTS=all " : ""
+  return [`${tests}PLIMSOLL_ROTATION=${rotation} npx vitest run ${file.relativeModuleId}`]
+}
+
 export class TestSummary implements Reporter {
   onTestRunEnd(files: ReadonlyArray<TestModule>): void {
     for (const [tier, ofTier] of Map.groupBy(files, ({ project }) => project.name)) {
       process.stdout.write(`\n${summaryOf(tier, ofTier).join("\n")}\n`)
     }
+    for (const command of files.flatMap(repeatCommandsOf)) process.stdout.write(`To repeat the failure: ${command}\n`)
     if (process.env["CI"] === undefined) return
     const skipped = files.flatMap((file) => [...file.children.allTests("skipped")])
     for (const test of skipped) process.stderr.write(`skipped: ${test.module.moduleId}: ${test.fullName}\n`)

@@ -1,9 +1,9 @@
-/** A fixed sample of the suites, on the real components. It needs Go. */
+/** A sample of the suites, on the real components. It changes with the commit. It needs Go. */
 import { rmSync } from "node:fs"
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
-import { sampleOf } from "#properties/testing/sample.ts"
+import { rotation, sampleOf } from "#properties/testing/sample.ts"
 
 beforeAll(() => void vi.stubEnv("GOFLAGS", GOFLAGS))
 afterAll(() => vi.unstubAllEnvs())
@@ -19,13 +19,14 @@ const check = async (component, ...words) => {
   return { status, played, ...json }
 }
 
-const shards = (component, count, numbers) => numbers.map((number) => [component, [`--shard=${number}/${count}`]])
+const shards = (component, count, offsets) =>
+  offsets.map((offset) => [component, [`--shard=${((rotation() + offset) % count) + 1}/${count}`]])
 
 it.each([
-  ...sampleOf(shards("scheduler", 16, [1, 5, 9, 13]), 4),
-  ...sampleOf(shards("controller-manager", 60, [1, 31]), 2),
+  ...sampleOf(shards("scheduler", 16, [0, 4, 8, 12]), 4),
+  ...sampleOf(shards("controller-manager", 60, [0, 30]), 2),
   ["cloud-controller-manager", ["--case=balancers"]],
-  ["kube-proxy", ["--shard=1/4"]],
+  ...shards("kube-proxy", 4, [0]),
   ["kubelet", ["--case=termination"]]
 ])("the real %s passes %j", async (component, sample) => {
   const { played, status } = await check(component, "--jobs=1", ...sample)

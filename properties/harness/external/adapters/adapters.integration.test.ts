@@ -11,7 +11,7 @@ import { firstSyncNotRetried } from "#properties/known-defects/first-sync-not-re
 import { movedSliceProxied } from "#properties/known-defects/moved-slice-proxied.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
-import { itUnlessSampled, sampleOf } from "#properties/testing/sample.ts"
+import { itUnlessSampled, rotation, sampleOf } from "#properties/testing/sample.ts"
 
 const directory = newDirectory()
 beforeAll(() => void vi.stubEnv("GOFLAGS", GOFLAGS))
@@ -36,7 +36,6 @@ const check = async (component: string, ...words: Array<string>) => {
   return { status, ...JSON.parse(stdout) }
 }
 
-// The sample leaves out the scheduler and the controller manager, which also play a part of their suites.
 const campaigns = [
   ["cloud-controller-manager", "balancers", "route.routes-follow-nodes", "controllers/service"],
   ["scheduler", "preemption", "scheduler.bound-node-feasible", "pkg/scheduler"],
@@ -44,7 +43,9 @@ const campaigns = [
   ["controller-manager", "deployments", "deployment.writes-match-cache", "pkg/controller/deployment"]
 ]
 
-it.each(sampleOf(campaigns, 2))("a short campaign of the real %s holds, and repeats exactly", async (...campaign) => {
+const sampled = sampleOf(campaigns, 2, rotation())
+
+it.each(sampled)("a short campaign of the real %s holds, and repeats exactly", async (...campaign) => {
   const [component, area, property, covered] = campaign
   const { conformancePage, coverage, status } = await check(
     component,

@@ -14,7 +14,7 @@ import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { compareForecast } from "#properties/testing/forecast-comparison.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
 import { encodeLine } from "#traces/format.ts"
-import { itUnlessSampled, sampleOf } from "#properties/testing/sample.ts"
+import { itUnlessSampled, rotation, sampleOf } from "#properties/testing/sample.ts"
 
 const directory = newDirectory()
 /** The first test builds the adapters. */
@@ -75,7 +75,7 @@ it("a scenario shows a defect that the simulator lacks", { timeout }, async () =
   expect((await inProcess("show", kubernetes.trace, "--html", join(directory, "defect.html"))).status).toBe(0)
 })
 
-const reports = sampleOf(globSync("examples/known-defects/*.md").sort().toReversed(), 5)
+const reports = sampleOf(globSync("examples/known-defects/*.md").sort(), 5, rotation())
 
 it.each(reports)("the command of %s shows its defect", { timeout }, async (file) => {
   const [, command] = /^npx plimsoll (.+)$/m.exec(readFileSync(file, "utf8"))
