@@ -104,6 +104,17 @@ describe("the views of a write", () => {
     expect(trace.write(30_000, "p").labels()).toEqual(["b", "a"])
   })
 
+  it("date from the first write of an external process's long sync, despite a short stall", () => {
+    const stalled = (writes, stall_ms) => {
+      const trace = relabelled("user/external", "external/mine")
+      for (let sent = 0; sent < writes; sent++) trace.send(19_000 + 200 * sent, "other")
+      return trace.write(19_000 + 200 * (writes - 1) + stall_ms, "p").labels()
+    }
+    expect(stalled(60, 600)).toEqual(["b", "a"])
+    expect(stalled(60, 1_500)).toEqual(["b"])
+    expect(stalled(40, 600)).toEqual(["b"])
+  })
+
   it("date from a slow request that an external process has just waited for", () => {
     const waited = () => relabelled("user/external", "external/mine").send(19_000, "other").answer(30_000)
     expect(waited().write(30_001, "p").labels()).toEqual(["b", "a"])

@@ -6,6 +6,7 @@
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { Able } from "#properties/framework/history/able.ts"
+import { request_ms } from "#properties/framework/history/bounds.ts"
 import { externalActor, kindOfWriter } from "#properties/framework/history/clients.ts"
 import { type Sync, Syncs } from "#properties/framework/history/syncs.ts"
 
@@ -23,11 +24,19 @@ export interface Request extends Pick<Line, "actor" | "at_ms" | "entity" | "seq"
 interface Client {
   busySince_ms: number
   last_ms: number
+  /** The writes that it has sent since `busySince_ms`. */
+  writes: number
   readonly open: Map<string, Request>
 }
 
 /** A client whose rate limiter holds requests back sends several in this time, unless its rate is configured lower. */
 const break_ms = 250 // ASSUMED: five requests at the default rate of 20 per second.
+/**
+ * An external process runs on a real clock, and a loaded machine can stall it in the middle of a long sync. So after
+ * this many writes without a break, a pause before the next write is no break unless it exceeds `request_ms`.
+ */
+const longSyncWrites = 50 // ASSUMED
+const readVerbs: ReadonlyArray<string> = ["get", "list", "watch"]
 const none: ReadonlyArray<Request> = []
 /** Without a name for a deletecollection, and for a creation with generateName. */
 const targetOf = ({ key, resource }: Sent): string => `/registry/${resource}/${key}`
@@ -117,9 +126,16 @@ export class Requests {
   }
 
   #sent({ actor, at_ms, entity, seq }: Line, event: Sent, sync: Sync<Request> | undefined): void {
-    const client = this.#clients.get(actor) ?? { busySince_ms: at_ms, last_ms: at_ms, open: new Map<string, Request>() }
+    const client = this.#clients.get(actor)
+      ?? { busySince_ms: at_ms, last_ms: at_ms, writes: 0, open: new Map<string, Request>() }
     this.#clients.set(actor, client)
-    if (at_ms - client.last_ms > this.#break_ms) client.busySince_ms = at_ms
+    const isWrite = !readVerbs.includes(event.verb)
+    const isInLongSync = actor === externalActor && isWrite && client.writes >= longSyncWrites
+    if (at_ms - client.last_ms > Math.max(this.#break_ms, isInLongSync ? request_ms : 0)) {
+      client.busySince_ms = at_ms
+      client.writes = 0
+    }
+    if (isWrite) client.writes++
     client.last_ms = at_ms
     if (client.open.has(entity)) return
     const isFaultFree = this.#able.hasRecovered("controller-manager")
