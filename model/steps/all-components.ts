@@ -61,8 +61,9 @@ GET /api/v1/namespaces/NAMESPACE/pods/NAME`,
         expectations.
 
         A failed write is not awaited, and you MAY stop waiting after 5 minutes. Sync again when the watch shows the
-        write, since another client may have undone the reason for it. Apart from such delays, decide from objects
-        that were current at most 3 s before your request.`,
+        write, since another client may have undone the reason for it. Apart from such delays, decide from objects that
+        were current at most 3 s before your request. A sync that sends many writes without a break MAY base them all on
+        the objects from which it decided on the first.`,
       source: "controller_utils.go SatisfiedExpectations, ExpectCreations, ExpectDeletions"
     },
     "common.retry": {

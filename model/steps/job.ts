@@ -14,7 +14,7 @@ export const jobSteps: Steps = {
       \`batch.kubernetes.io/job-completion-index\`. The index is invalid if that is absent, is no number, is negative,
       or is not below \`spec.completions\`.
     - A pod is newly finished if it is tracked, has Succeeded or failed, has no invalid index, and
-      \`status.uncountedTerminatedPods\` does not list it.`,
+      \`status.uncountedTerminatedPods\` does not have it in the list for that result, \`succeeded\` or \`failed\`.`,
   steps: {
     "job.sync": {
       text: `Sync a Job when it changes, and when a pod that it controls or an orphan that it selects changes. You MAY
@@ -49,8 +49,8 @@ export const jobSteps: Steps = {
       source: "job_controller.go syncJob, getNewFinishedPods, nonIgnoredFailedPodsCount"
     },
     "job.count.action": {
-      text: `A failed pod's action is that of the first of \`spec.podFailurePolicy.rules\` that it matches, and
-        otherwise Count.
+      text: `A pod's action is that of the first of \`spec.podFailurePolicy.rules\` that it matches, and otherwise
+        Count. The pod's phase plays no part in the match.
 
         - \`onExitCodes\` matches if a container or an init container has \`state.terminated\` with an \`exitCode\`
           that is not 0, and that is In or NotIn the \`values\`. With \`containerName\`, only that container counts.
@@ -67,8 +67,10 @@ export const jobSteps: Steps = {
         index of each tracked pod that has failed, if its action is FailIndex, or if its action is not Ignore and its
         failure count has reached that limit. A pod's failure count is its annotation
         \`batch.kubernetes.io/job-index-failure-count\`, and its ignored count is
-        \`batch.kubernetes.io/job-index-ignored-failure-count\`. An absent, negative or malformed count is 0. The API
-        server refuses an index in both lists, so write such an index only as failed.`,
+        \`batch.kubernetes.io/job-index-ignored-failure-count\`. An absent, negative or malformed count is 0.
+
+        An index that has both completed and failed counts as both in this sync. The API server rejects an index in both
+        lists, so write it only as failed.`,
       source: "indexed_job_utils.go calculateSucceededIndexes, calculateFailedIndexes, isIndexFailed",
       rules: ["reportsIndexes"]
     },
@@ -120,10 +122,11 @@ CompletionsReached        Reached expected number of succeeded pods`,
       source: "job_controller.go manageJob"
     },
     "job.manage.delete": {
-      text: `In an Indexed Job, choose each active pod with an invalid index, and all but the last, in the order
-        below, of the active pods that share an index. If more active pods remain than the Job wants, choose the
-        surplus in this order, in which the first difference decides: not bound; Pending, then Unknown, then Running;
-        not ready; ready for less time; with more restarts in one container; younger.
+      text: `In an Indexed Job, choose each active pod with an invalid index, and all but the last, in the order below,
+        of the active pods that share an index. If more active pods remain than the Job wants, choose the surplus in
+        this order, in which the first difference decides: not bound; Pending, then Unknown, then Running; not ready;
+        ready for less time; with a higher maximum of \`restartCount\` among its containers; the same among its
+        sidecars; younger. If none differs, you MAY choose either pod.
 
         For each chosen pod, first remove the tracking finalizer, and only then delete it, so that it never counts as
         a failure. You MAY limit this to 500 pods in a sync. A sync that deletes pods creates none.`,
@@ -144,18 +147,21 @@ CompletionsReached        Reached expected number of succeeded pods`,
       work: ["creation"]
     },
     "job.manage.back-off": {
-      text: `Remember for each Job the number N of failures since the last success, and the end of the last one. A
-        newly finished pod that has Succeeded sets N to 0. Each newly finished pod that has failed adds 1, also with
-        the action Ignore, unless it ended no later than such a success. Use the new values in this sync, but remember
-        them only once the status has recorded these pods, so that none counts twice. A new process begins with 0.
+      text: `Remember for each Job the number N of failures since the last success, and the end of the last one. A newly
+        finished pod that has Succeeded sets N to 0. Each newly finished pod that has failed adds 1, also with the
+        action Ignore, unless it ended no later than such a success. Use the new values in this sync. Remember them only
+        once the first write of \`job.record\` has succeeded or was not needed, because the pods stay newly finished
+        until then. No list has a pod with the action Ignore, so Kubernetes counts it again if the removal of its
+        finalizer fails. You MAY count it once. A new process begins with 0.
 
         If N is not 0, create no pod until 10 s × 2^(N − 1), and at most 10 minutes, after that end. Set a timer. With
         \`backoffLimitPerIndex\`, each index has its own back-off instead: N is 1 plus both counts of the pod that
         awaits replacement, and the end is that pod's.
 
         A pod's end is the latest \`finishedAt\` of its containers and sidecars, if it has container statuses and each
-        has terminated with that time. Otherwise it is the \`lastTransitionTime\` of a False condition Ready, or else
-        its \`deletionTimestamp\` less its \`deletionGracePeriodSeconds\`, or else its \`creationTimestamp\`.`,
+        has terminated with that time. If that is true of its sidecars but not of its containers, only the sidecars
+        count. Otherwise the end is the \`lastTransitionTime\` of a False condition Ready, or else its
+        \`deletionTimestamp\` less its \`deletionGracePeriodSeconds\`, or else its \`creationTimestamp\`.`,
       source: `backoff_utils.go newBackoffRecord, getFinishedTime, getRemainingTimeForFailuresCount,
         getRemainingTimePerIndex`,
       rules: ["isAfterBackOff"]
@@ -177,9 +183,9 @@ valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/job-comp
     },
     "job.manage.replacement": {
       text: `This step applies with \`backoffLimitPerIndex\`. If an index has neither completed nor failed and has no
-        active pod, its last tracked pod that has failed awaits replacement. The last is the one with the highest sum
-        of both counts, and then the latest end. It keeps its finalizer, and is not recorded, until its replacement
-        exists.
+        active pod, its last tracked pod that has failed awaits replacement. The last is the one with the highest sum of
+        both counts, and then the latest end. It keeps its finalizer, and is not recorded, until a later sync finds an
+        active pod with that index. The sync that creates the replacement does not record it yet.
 
         The new pod gets that pod's \`batch.kubernetes.io/job-index-failure-count\` and
         \`batch.kubernetes.io/job-index-ignored-failure-count\`. Add 1 to the second if the action is Ignore, and
@@ -210,12 +216,13 @@ valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/job-comp
           the outcome is FailureTarget, unless its action is Ignore. A pod with an invalid index goes to no list. This
           write also adds the condition of a new outcome, with the status True.
         - Then remove the tracking finalizer from each done pod, and keep its other finalizers. 404 is success.
-        - Then write the status again. Remove each uid whose pod is gone or not tracked from its list, and add 1 to
-          \`status.succeeded\` or \`status.failed\` for it. Do this even if another removal has failed. The first
-          write of any sync does it too.
+        - Then write the status again. Remove each uid that is not that of one of your tracked pods from its list, and
+          add 1 to \`status.succeeded\` or \`status.failed\` for it. Do this even if another removal has failed. The
+          first write of any sync does it too.
 
-        In an Indexed Job, each write has the \`completedIndexes\`, their number as \`succeeded\`, and with
-        \`backoffLimitPerIndex\` the \`failedIndexes\`, even if they are empty.`,
+        Each write has \`uncountedTerminatedPods\`, as \`{}\` if both lists are empty. In an Indexed Job, each write
+        also has the \`completedIndexes\`, their number as \`succeeded\`, and with \`backoffLimitPerIndex\` the
+        \`failedIndexes\`, even if they are empty.`,
       source: `job_controller.go trackJobStatusAndRemoveFinalizers, canRemoveFinalizer,
         flushUncountedAndRemoveFinalizers`,
       rules: [
@@ -231,9 +238,9 @@ valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/job-comp
       text: `Each status has the \`startTime\`, and these counts. Write it if anything differs, even after a failed
         creation or deletion. \`active\` counts your active pods, \`ready\` those of them that are ready, and
         \`terminating\` the stopping ones. A pod that this sync has created counts as active. One that it has deleted
-        counts as terminating, and as neither active nor ready. \`ready\` and \`terminating\` are present even if they
-        are 0. The API server drops \`active\`, \`succeeded\` and \`failed\` if they are 0. A condition that you add or
-        change has now as its \`lastProbeTime\` and \`lastTransitionTime\`.`,
+        counts as terminating, even if it is already gone, and as neither active nor ready. \`ready\` and
+        \`terminating\` are present even if they are 0. The API server drops \`active\`, \`succeeded\` and \`failed\` if
+        they are 0. A condition that you add or change has now as its \`lastProbeTime\` and \`lastTransitionTime\`.`,
       source: "job_controller.go syncJob, countReadyPods",
       rules: ["countsPods"],
       work: ["status"],
@@ -244,19 +251,25 @@ valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/job-comp
         \`uncountedTerminatedPods\` are empty, add the final condition with the status True: Complete after
         SuccessCriteriaMet, and Failed after FailureTarget. It repeats the reason and the message of the earlier one,
         which stays. With Complete, and only then, set \`completionTime\` to now. The last write of \`job.record\` MAY
-        do this too.`,
+        do this too.
+
+        The API server rejects the final condition with 422 if the status has no \`startTime\`, unless the Job is
+        suspended and \`spec.completions\` is 0. Write the outcome alone first. Then send the rejected write all the
+        same, and retry it, so that the Job finishes once it is resumed. That is the known defect
+        suspended-job-cannot-finish.`,
       source: "job_controller.go enactJobFinished",
       rules: ["finishesLast"],
       work: ["end"]
     },
     "job.orphans": {
-      text: `Outside any Job's sync, remove the tracking finalizer from each pod that no Job will count. Look at a pod
-        when it changes, at all pods at the start, and at a Job's pods when the Job is deleted or finishes. These pods
-        lose the finalizer:
+      text: `Outside any Job's sync, remove the tracking finalizer from each pod that no Job will count. Look at each
+        pod that is terminating or has no controller, at the start and when it changes. Look at all pods of a Job when
+        the Job is deleted or finishes. These pods lose the finalizer:
 
-        - A pod without a controller, even if a Job may adopt it.
-        - A pod whose controller is a \`batch/v1\` Job that no longer exists, or exists with another uid. If only your
-          view lacks the Job, first confirm that with a GET.
+        - A pod without a controller, even if a Job may adopt it. In Kubernetes this removal can arrive after the
+          adoption, and the Job then never counts the pod. You MAY prevent that by sending the pod's resourceVersion.
+        - A pod whose controller is a \`batch/v1\` Job that no longer exists, or exists with another uid. Kubernetes
+          decides that from its view. You MAY first confirm it with a GET.
         - A pod of a Job that is Complete or Failed, unless another controller manages that Job.
 
         A pod with another kind of controller keeps it.`,

@@ -92,8 +92,7 @@ export const work = {
     - A pod that uncountedTerminatedPods lists is no longer tracked.`,
   abandonment: `Outside any Job's sync, a tracked pod loses its finalizer in these cases:
     - It has no controller, even if a Job is about to adopt it.
-    - It has a deletionTimestamp, and its controller is a Job that no longer exists. If only the cache lacks the Job,
-      the controller first reads it from the API server.
+    - It has a deletionTimestamp, and its controller is a Job that no longer exists. The cache decides that.
     - It has a deletionTimestamp, and its Job is Complete or Failed and has no other manager.
 
     The property job.orphan-finalizer-removed has the deadline.`

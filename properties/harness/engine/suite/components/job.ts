@@ -258,7 +258,8 @@ const watches: ReadonlyArray<Situation> = [
   },
   {
     name: "A pod's labels change so that the Job selects it",
-    given: [job(ownSelector), podOf("other", "stray", idle)],
+    // The Job's own pod is younger, so it is the surplus. After a tie, a derived case might patch a deleted pod.
+    given: [podOf("other", "stray", idle), after(5_000, job(ownSelector))],
     when: [relabel("pods", "stray", labelled("work"))],
     ends: onePod
   },
