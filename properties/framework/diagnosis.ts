@@ -14,6 +14,8 @@ export interface Remedy {
   readonly says: string
   /** The change of the diagnosis' object, as `kubectl patch --type json` takes it. Absent if the user must choose. */
   readonly patch?: JsonPatch.JsonPatch | undefined
+  /** True if the run was played again with the change, and the violation was gone. Only such a remedy is printed. */
+  readonly isVerified?: true | undefined
 }
 
 export interface Diagnosis {
@@ -22,7 +24,7 @@ export interface Diagnosis {
   readonly object: ObjectRef
   /** The path of the field in that object which causes the wait, such as "spec.template.spec.nodeSelector". */
   readonly field?: string | undefined
-  /** The smallest remedy that Plimsoll knows. */
+  /** The smallest change that the cause suggests. */
   readonly remedy?: Remedy | undefined
   /** Other objects whose recovery or removal would end the wait too. */
   readonly waitsFor?: ReadonlyArray<ObjectRef> | undefined

@@ -86,6 +86,7 @@ export interface ForecastCause {
     readonly cause: string
     /** What the snapshot does not show, and how to check it. */
     readonly dependsOn?: string | undefined
+    /** Empty unless a run has verified a remedy. */
     readonly remedy: string
   }>
 }

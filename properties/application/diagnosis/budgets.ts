@@ -41,7 +41,7 @@ const limitField = ({ spec }: PodDisruptionBudget): string =>
 const allowingOne = (budget: PodDisruptionBudget, { others, workloads }: Guarded, scale: number): Remedy => {
   const hasScale = others.length === 0 && workloads.every(({ kind }) => kind !== "DaemonSet")
   const setting = hasScale ? "maxUnavailable: 1" : `minAvailable: ${scale - 1}`
-  const outage = scale > 1 ? "" : " A drain then stops the only replica; a second replica would prevent that outage."
+  const outage = scale > 1 ? "" : " A drain then stops the only replica."
   const fields = hasScale
     ? { minAvailable: undefined, maxUnavailable: 1 }
     : { minAvailable: scale - 1, maxUnavailable: undefined }

@@ -158,9 +158,8 @@ class Placement {
     if (ofRollout !== undefined) return ofRollout
     const changes = this.#sufficientChanges(barrier)
     if (changes === undefined) return { says: sentence(barrier.otherwise) }
-    const instructions = sentence(changes.map(({ says }) => says).join(", and "))
     return {
-      says: `${instructions} Or ${barrier.otherwise}.`,
+      says: sentence(changes.map(({ says }) => says).join(", and ")),
       patch: podSpecPatch(this.#source, changed(podSpecOf(this.#source)!, changes))
     }
   }

@@ -37,15 +37,19 @@ const byOperator = (block: Block, operator: string, pod: Pod, state: Application
     .all("pods")
     .filter((other) => owner !== undefined && controllerOf(other)?.uid === owner && isActive(other))
     .filter(({ metadata }) => metadata.uid !== pod.metadata.uid)
+  // While another pod is not ready, the budget rightly keeps this one, and the operator's settings are not at fault.
+  const explained = others.every(isReady)
+    ? leftTo(operator, block)
+    : { ...leftTo(operator, block), remedy: "Repair the owner's pods that are not ready." }
   if (others.length > 0 && !others.some(isReady)) {
     const cause = `${block.cause} No other pod of its owner is ready, so ${operator} has none to switch to.`
-    return { ...leftTo(operator, block), cause, remedy: "Repair the owner's other pods first." }
+    return { ...explained, cause }
   }
   const dependsOn = {
     what: `whether ${operator} lifts the budget, or moves the pod, when the node is cordoned`,
     check: `Run kubectl cordon ${pod.spec.nodeName}, and watch kubectl get pdb -n ${pod.metadata.namespace}.`
   }
-  return { ...leftTo(operator, block), dependsOn }
+  return { ...explained, dependsOn }
 }
 
 /** `replicas` is the number of ready replicas that the pod's workload had before the upgrade. */

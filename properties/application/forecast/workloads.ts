@@ -27,9 +27,10 @@ export interface Procedure {
   readonly surge: number
 }
 
-/** Why something happened, and the smallest change that prevents it. Both are sentences. */
+/** Why something happened, and the smallest change that may prevent it. Both are sentences. */
 export interface Explanation {
   readonly cause: string
+  /** Only JSON has it, unless a run verifies it. */
   readonly remedy: string
   /** Another procedure of the upgrade that may prevent it too. The report names it only if a run confirms that. */
   readonly procedure?: Procedure | undefined

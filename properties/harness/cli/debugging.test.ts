@@ -28,7 +28,6 @@ describe("the chain", () => {
       "1 rule finishesLast",
       "2 goal Pod",
       "2 diagnosis node-lost",
-      "2 remedy node-lost",
       "2 obstacle node-not-ready",
       "3 goal Node",
       "4 step loseNode"

@@ -7,7 +7,7 @@
  * - rule: a condition that postpones the controller's next write, or an earlier write that violated a rule.
  * - work: the work that a component owes by its specification.
  * - obstacle: the table of obstacles.
- * - diagnosis, remedy: the object's diagnosis, as `check -f` and the forecast give it.
+ * - diagnosis: the object's diagnosis, as `check -f` and the forecast give it.
  * - status, event: the object's own status; its Events, or a request, probe or write in the trace.
  * - step, fault: the root.
  * - unknown: no further link is known, or the input does not cover what would decide it.
@@ -230,8 +230,8 @@ export class Chain {
 
   #addReasons(reasons: ReadonlyArray<Reason>, object: ApiObject, depth: number): void {
     for (const { basis, diagnosis, name, quotes, says, seq } of reasons) {
-      const key = basis === "remedy" ? says : `${object.metadata.uid} ${quotes}`
-      if ((quotes || basis === "remedy") && this.#quoted.has(key)) continue
+      const key = `${object.metadata.uid} ${quotes}`
+      if (quotes && this.#quoted.has(key)) continue
       this.#quoted.add(key)
       this.links.push({ depth, basis, name, object: refOf(object), says, seq, diagnosis })
     }

@@ -7,13 +7,12 @@ import { changeText, type Diagnosis } from "#properties/framework/diagnosis.ts"
 import type { Reason } from "#properties/harness/engine/explain/link.ts"
 import type { Past } from "#properties/harness/engine/explain/past.ts"
 
-export const reasonsOfDiagnosis = (diagnosis: Diagnosis, past: Past): ReadonlyArray<Reason> => {
-  const { cause, field, remedy, waitsFor = [] } = diagnosis
+/** A chain plays no run, so it names the field of the cause, and no remedy. */
+export const reasonOfDiagnosis = (diagnosis: Diagnosis, past: Past): Reason => {
+  const { cause, field, waitsFor = [] } = diagnosis
   const awaited = waitsFor.flatMap(({ uid = "" }) => past.objectWithUid(uid) ?? [])
-  const ofCause: Reason = { basis: "diagnosis", name: cause.kind, says: cause.says, diagnosis, waitsFor: awaited }
-  if (remedy === undefined) return [ofCause]
-  const place = field === undefined ? "" : ` (${changeText(diagnosis)})`
-  return [ofCause, { basis: "remedy", name: cause.kind, says: `Remedy: ${remedy.says}${place}`, diagnosis }]
+  const says = field === undefined ? cause.says : `${cause.says} (${changeText(diagnosis)})`
+  return { basis: "diagnosis", name: cause.kind, says, diagnosis, waitsFor: awaited }
 }
 
 /** Hundreds of pods of one controller may have no node, and they share a diagnosis. */
@@ -31,5 +30,5 @@ export const diagnosisReasons = (object: ApiObject, past: Past): ReadonlyArray<R
   const diagnosis = past.diagnoses.get(key)
   // The chain goes on to the pods of a budget, which have their own diagnoses.
   const isOfPods = isKind(object, "PodDisruptionBudget") && diagnosis?.object.uid !== object.metadata.uid
-  return diagnosis === undefined || isOfPods ? [] : reasonsOfDiagnosis(diagnosis, past)
+  return diagnosis === undefined || isOfPods ? [] : [reasonOfDiagnosis(diagnosis, past)]
 }

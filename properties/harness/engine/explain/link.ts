@@ -9,7 +9,7 @@ import type { Diagnosis } from "#properties/framework/diagnosis.ts"
  * - goal: what an object lacks. The links that follow at the same depth are its reasons;
  * - rule: an unmet condition, or the state of a decision chart; work: what a component owes;
  * - obstacle: an entry of the table of obstacles; status: what the object itself reports;
- * - diagnosis, remedy: the two parts of the object's diagnosis;
+ * - diagnosis: the cause in the object's diagnosis; remedy: only in the reports of release 0.8.0;
  * - read: an object that the violated property read. The writes that follow gave its fields their values;
  * - event: an attempt or a write in the trace; step, fault: the root;
  * - unknown: no further link is known, or the input does not cover what would decide it.
@@ -39,7 +39,7 @@ export interface Link {
   readonly says: string
   /** The event that shows it. */
   readonly seq?: number | undefined
-  /** For the bases diagnosis and remedy, and for an obstacle that the diagnosis explains. */
+  /** For the basis diagnosis, and for an obstacle that the diagnosis explains. */
   readonly diagnosis?: Diagnosis | undefined
 }
 

@@ -19,7 +19,7 @@ import { objectsIn } from "#traces/mentions.ts"
 import { subjectsIn } from "#traces/why.ts"
 import { diagnoseEviction } from "#properties/application/diagnosis/budgets.ts"
 import { changeText } from "#properties/framework/diagnosis.ts"
-import { reasonsOfDiagnosis } from "#properties/harness/engine/explain/diagnosis-reasons.ts"
+import { reasonOfDiagnosis } from "#properties/harness/engine/explain/diagnosis-reasons.ts"
 
 type Broke = NonNullable<Header["broke"]>
 
@@ -118,13 +118,8 @@ const evictionLinks = (past: Past, shown: ReadonlyArray<Link>): ReadonlyArray<Li
   const diagnosis = pod && diagnoseEviction(pod, past.application)
   if (diagnosis === undefined) return []
   if (shown.some((link) => link.diagnosis && changeText(link.diagnosis) === changeText(diagnosis))) return []
-  return reasonsOfDiagnosis(diagnosis, past).map(({ basis, name, says }) => ({
-    depth: 0,
-    basis,
-    name,
-    says,
-    diagnosis
-  }))
+  const { basis, name, says } = reasonOfDiagnosis(diagnosis, past)
+  return [{ depth: 0, basis, name, says, diagnosis }]
 }
 
 /** Empty if nothing is stuck, as after most violations of a component's safety. */

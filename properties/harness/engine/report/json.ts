@@ -47,11 +47,14 @@ const Diagnosis = Schema.Struct({
   field: optional(text("The path of the field in that object which causes the wait")),
   remedy: optional(
     Schema.Struct({
-      says: text("The smallest known remedy in words; the wording may change"),
+      says: text("The smallest change that the cause suggests; the wording may change"),
       patch: optional(
         Schema.Array(
           Schema.Struct({ op: Schema.String, path: Schema.String, value: optional(Schema.Unknown) })
         ).annotate({ description: "That change of the object, as a JSON Patch" })
+      ),
+      isVerified: optional(
+        Schema.Literal(true).annotate({ description: "The run was played with the change, and the violation was gone" })
       )
     })
   ),

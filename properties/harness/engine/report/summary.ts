@@ -1,4 +1,5 @@
 /** The rows that the text, the index page and the Markdown summary all show. */
+import { JsonPointer } from "effect"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { count, plural, total } from "#properties/harness/engine/counts.ts"
 import { stepRows } from "#properties/harness/engine/report/cited-steps.ts"
@@ -143,11 +144,23 @@ const confirmationRow = ({ message, on, outcome, seeds, trace }: Confirmation): 
   return ["Kubernetes", `${outcome} on ${on} (${played})`, message, ...(trace === undefined ? [] : [trace])]
 }
 
-const diagnosisRows = (diagnosis: Diagnosis): ReadonlyArray<Fact> => [
-  ["Cause", diagnosis.cause.says],
-  ...optionalRow("Remedy", diagnosis.remedy?.says),
-  ...optionalRow("Change", diagnosis.field && changeText(diagnosis))
-]
+/** "spec.containers[0].ports" for the JSON Pointer "/spec/containers/0/ports". */
+const fieldOfPointer = (pointer: string): string =>
+  pointer
+    .slice(1)
+    .replaceAll(/\/(\d+)(?=\/|$)/g, "[$1]")
+    .split("/")
+    .map(JsonPointer.unescapeToken)
+    .join(".")
+
+/** The field that causes a wait may differ from those that its remedy changes. */
+const diagnosisRows = (diagnosis: Diagnosis): ReadonlyArray<Fact> => {
+  const { cause, field, object, remedy } = diagnosis
+  const rows: ReadonlyArray<Fact> = [["Cause", cause.says], ...optionalRow("Field", field && changeText(diagnosis))]
+  if (remedy?.isVerified !== true) return rows
+  const changes = (remedy.patch ?? []).map(({ path }) => `${refText(object)}, ${fieldOfPointer(path)}`)
+  return [...rows, ["Remedy", remedy.says], ...listed("Change", changes)]
+}
 
 /** The rows below a finding's message and above its steps. */
 export const findingRows = (finding: Finding): ReadonlyArray<Fact> => {

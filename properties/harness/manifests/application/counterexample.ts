@@ -13,6 +13,7 @@ import { withinBudget } from "#properties/harness/manifests/application/random-s
 import { shrinkSteps } from "#properties/harness/manifests/application/shrink-steps.ts"
 import type { Outcome, Violation } from "#properties/harness/manifests/application/trial.ts"
 import { isUpgrade } from "#properties/harness/manifests/application/upgrade-steps.ts"
+import { withVerifiedRemedy } from "#properties/harness/manifests/application/verified-remedy.ts"
 import { withGrace, withTimeLimit } from "#properties/harness/engine/processes/signals.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 import { performedSteps } from "#properties/harness/manifests/scenario/effects.ts"
@@ -75,7 +76,7 @@ const shrunk = async (sighting: Sighting, plan: Plan, stops: Stops): Promise<Cou
   }
   const traced = await plan.run({ ...taskOf(steps), trace, ...(kind === "safety" && { only: id }) }, stops.tracing)
   const outcome = traced.isStopped ? failure : traced
-  return {
+  const counterexample = {
     ...(outcome.violations.find(isSame) ?? found),
     steps: performedSteps(steps, outcome),
     seed,
@@ -87,6 +88,9 @@ const shrunk = async (sighting: Sighting, plan: Plan, stops: Stops): Promise<Cou
     outcome,
     trace: trace.file
   }
+  return withVerifiedRemedy(counterexample, { application: application ?? plan.application, steps }, (remedied) =>
+    plan.run({ ...taskOf(steps), ...remedied }, plan.signal)
+  )
 }
 
 /** The violations share the time for shrinking. */

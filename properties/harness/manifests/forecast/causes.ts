@@ -124,9 +124,9 @@ export const causesOf = (
       folded: foldedText(results),
       replay: replayOf(first),
       members: results.map((result) => {
-        const { cause, dependsOn, remedy, subject } = result.harm
+        const { cause, dependsOn, subject } = result.harm
         const dependency = dependsOn && isDependency(result) ? `${dependsOn.what}. ${dependsOn.check}` : undefined
-        return { subject, found: resultText(result), cause, dependsOn: dependency, remedy }
+        return { subject, found: resultText(result), cause, dependsOn: dependency, remedy: result.remedy?.says ?? "" }
       })
     }
   })

@@ -6,7 +6,7 @@ import {
   upgradeClaims,
   violationOfHarm
 } from "#properties/application/forecast/claims.ts"
-import type { Harm, HarmKind } from "#properties/application/forecast/harms.ts"
+import type { HarmKind } from "#properties/application/forecast/harms.ts"
 import type { Diagnosis } from "#properties/framework/diagnosis.ts"
 import { refOfText } from "#properties/framework/object-ref.ts"
 import type { Property } from "#properties/framework/property.ts"
@@ -54,7 +54,7 @@ import type { Fact } from "#traces/page-data/campaign.ts"
 import type { Waiver } from "#properties/harness/manifests/application/read-waivers.ts"
 import type { LoadedSnapshot } from "#properties/harness/manifests/snapshot.ts"
 import { canDecide, type Gap, isOfInput } from "#properties/harness/manifests/snapshot/assumptions.ts"
-import { type Remedies, withRemedy } from "#properties/harness/manifests/forecast/played-remedies.ts"
+import { type Remedies, remedyKey } from "#properties/harness/manifests/forecast/played-remedies.ts"
 import { notModelledId } from "#properties/harness/engine/check/unmodelled-fields.ts"
 import { encodeFooter, encodeHeader } from "#traces/format.ts"
 import { snapshotCommand } from "#properties/harness/manifests/snapshot/prepared.ts"
@@ -104,12 +104,13 @@ const filesOf = (trace: string | undefined): Partial<Finding> => ({
   replay: trace && commandText(["replay", trace], {})
 })
 
-const diagnosisOf = ({ blames, cause, diagnosis, kind, reason = kind, remedy, subject }: Harm): Diagnosis => {
+const diagnosisOf = ({ harm, remedy }: Result): Diagnosis => {
+  const { blames, cause, diagnosis, kind, reason = kind, subject } = harm
   return {
     object: refOfText(blames ?? subject),
     ...diagnosis,
     cause: { kind: reason, says: cause },
-    remedy: { says: remedy, patch: diagnosis?.remedy?.patch }
+    remedy: remedy ?? { says: harm.remedy, patch: diagnosis?.remedy?.patch }
   }
 }
 
@@ -141,7 +142,7 @@ const findingFor = (result: Result, context: ModeContext): Finding => {
     waiver,
     cause: harm.blames ?? harm.reason ?? harm.cause,
     runs: runs[0],
-    diagnosis: diagnosisOf(harm),
+    diagnosis: diagnosisOf(result),
     details: [...optionalRow("Order", orderText(result)), ...optionalRow("Inspect", kubectl)]
   }
 }
@@ -218,7 +219,7 @@ const heldSentence = (results: ReadonlyArray<Result>): string => {
 /** The results with the user's waivers, and without the claims that are not selected. */
 const selectedResults = ({ isSelected, loaded, ran, remedies, settings, waivers }: Forecast): ReadonlyArray<Result> =>
   resultsOf(loaded, ran, settings.requirements).map((found): Result => {
-    const result = withRemedy(found, remedies)
+    const result = { ...found, remedy: remedies.get(remedyKey(found)) }
     const { claim, harm } = result
     if (claim === undefined || !isSelected(claim.id)) return { ...result, claim: undefined }
     const waiver = waivers.find(({ object, property }) => property === claim.id && object === harm.subject)
@@ -247,6 +248,8 @@ const forecastJson = ({ loaded, ran, settings }: Forecast, results: ReadonlyArra
   drains: ran[0]?.played.drains ?? [],
   harms: results.map((result) => ({
     ...result.harm,
+    remedy: result.remedy?.says ?? result.harm.remedy,
+    isRemedyVerified: result.remedy !== undefined,
     under: result.disruption.name,
     runs: result.runs[0],
     of: result.runs[1],

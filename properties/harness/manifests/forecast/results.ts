@@ -1,6 +1,7 @@
 /** Merges the harms of all runs of a forecast, and decides which of them violate a claim. */
 import { type ForecastClaim, requirableClaims, upgradeClaims } from "#properties/application/forecast/claims.ts"
 import { type Harm, harmKinds } from "#properties/application/forecast/harms.ts"
+import type { Remedy } from "#properties/framework/diagnosis.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { refOfText } from "#properties/framework/object-ref.ts"
 import { changedId } from "#properties/harness/engine/run/script/left-alone.ts"
@@ -25,6 +26,8 @@ export interface Result {
   readonly claim: ForecastClaim | undefined
   /** The user's reason for accepting it. */
   readonly waiver?: string | undefined
+  /** Present if a run has verified a remedy. */
+  readonly remedy?: Remedy | undefined
 }
 
 export const isViolation = ({ claim, harm }: Result): boolean => claim !== undefined && harm.dependsOn === undefined

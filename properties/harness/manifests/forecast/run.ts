@@ -23,7 +23,7 @@ import type { RunInput } from "#properties/harness/engine/generators/run-input.t
 import { surgeFor } from "#properties/harness/manifests/forecast/procedure.ts"
 import { playedRemedies } from "#properties/harness/manifests/forecast/played-remedies.ts"
 
-/** A snapshot of up to so many pods is upgraded in `defaultOrders` more orders, and its remedies are played. */
+/** A snapshot of up to so many pods is upgraded in `defaultOrders` more orders. */
 const smallSnapshotPods = 500
 const defaultOrders = 2
 /** The time in which the user's liveness properties must come true after the last step. */
@@ -133,7 +133,7 @@ export const checkSnapshot = async (
   }
   const skipped = flags.failFast && isFailed() ? 0 : disruptions.length - ran.length - needless
   const replay = async (input: RunInput, firstStep: number): Promise<Played | undefined> => {
-    if (isLate() || flags.failFast || !isSmall(loaded)) return undefined
+    if (isLate() || flags.failFast) return undefined
     progress.update(1, "playing the remedies")
     return runYielding(play(input, { signal, firstStep }))
   }

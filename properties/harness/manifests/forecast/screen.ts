@@ -13,7 +13,7 @@ const factLines_max = 7
 const detailsOf = ({ cause, dependsOn, remedy }: ForecastCause["members"][number]): ReadonlyArray<string> => [
   `  ${cause}`,
   ...(dependsOn === undefined ? [] : [`  Depends on ${dependsOn}`]),
-  `  Remedy: ${remedy}`
+  ...(remedy === "" ? [] : [`  Remedy: ${remedy}`])
 ]
 
 /** Appends the id of the violated claim, which the user needs in order to write a waiver. */

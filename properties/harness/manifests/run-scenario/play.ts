@@ -6,6 +6,7 @@ import type { Counterexample } from "#properties/harness/manifests/application/c
 import { scriptChecks } from "#properties/harness/engine/mode/script-checks.ts"
 import { runInputFor, withSimpleControlPlane } from "#properties/harness/manifests/application/run-input.ts"
 import { type Outcome, slicedTrial } from "#properties/harness/manifests/application/trial.ts"
+import { withVerifiedRemedy } from "#properties/harness/manifests/application/verified-remedy.ts"
 import type { Choice } from "#properties/harness/engine/check/selection.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { performedSteps } from "#properties/harness/manifests/scenario/effects.ts"
@@ -200,7 +201,13 @@ export const playScenario = async (scenario: Scenario, options: PlayOptions): Pr
       const saved = savedViolation(scenario, { input, outcome, lines, why }, out)
       const replay = saved.trace && commandText(["replay", saved.trace], { properties: scenario.modules[0] })
       outcomes.push(checkedOutcome(outcome, milestones, scenario, checked, { seed, replay }))
-      return { ...played(), ...saved }
+      // A simulated run verifies no remedy for a violation on Kubernetes.
+      if (options.playOnKubernetes !== undefined) return { ...played(), ...saved }
+      const found = await withVerifiedRemedy(saved.found!, scenario, async (remedied) => {
+        const changed = withSimpleControlPlane(runInputFor(remedied.application, remedied.steps, seed, checks), choice)
+        return (await attempted(changed, choice, signal)).outcome
+      })
+      return { ...played(), ...saved, found }
     }
     outcomes.push(checkedOutcome(outcome, milestones, scenario, checked))
     if (outcome.isStopped) break

@@ -23,7 +23,10 @@ export const change = (object: ScriptObject, path: string, value: unknown): Chan
 /** A mapping that loses its last key is removed too. */
 const withValue = (target: unknown, [key, ...rest]: ReadonlyArray<string>, value: unknown): unknown => {
   if (key === undefined) return value
-  if (Array.isArray(target)) return target.with(Number(key), withValue(target[Number(key)], rest, value))
+  if (Array.isArray(target)) {
+    const item = withValue(target[Number(key)], rest, value)
+    return item === undefined ? target.toSpliced(Number(key), 1) : target.toSpliced(Number(key), 1, item)
+  }
   const mapping: Record<string, unknown> = isMapping(target) ? { ...target } : {}
   const inner = withValue(mapping[key], rest, value)
   if (inner !== undefined) return { ...mapping, [key]: inner }
