@@ -1,5 +1,6 @@
-/** The claims of a forecast, and the property with which the run of one finding shows it again. */
+/** The claims of a forecast, and the properties with which a trace or a scenario shows a finding again. */
 import type { Accepted } from "#model/events/steps.ts"
+import { isAccepted } from "#properties/application/accepted.ts"
 import { type Harm, type HarmKind, Harms } from "#properties/application/forecast/harms.ts"
 import { refOfText } from "#properties/framework/object-ref.ts"
 import { always, eventually, type Property, type Violation } from "#properties/framework/property.ts"
@@ -102,12 +103,13 @@ export const violationOfHarm = (harm: Harm): Violation & { readonly found: strin
 
 const events = ["run.started", "phase.", "object.", "fault.", "machine.", "step.", "sync."]
 
-export const soughtProperty = ({ object, property }: Accepted): Property => {
+/** `harmsIn` selects the harms of one kind that count. */
+const propertyOf = (property: string, harmsIn: (harms: Harms, kind: HarmKind) => ReadonlyArray<Harm>): Property => {
   const { harms: kinds, id, kind, says } = [...upgradeClaims, ...requirableClaims].find((one) => one.id === property)!
   const make = () => {
     const harms = new Harms()
     const violation = (): Violation | undefined => {
-      const harm = kinds.map((sought) => harms.find(sought, object)).find((found) => found && !found.dependsOn)
+      const harm = kinds.flatMap((sought) => harmsIn(harms, sought)).find(({ dependsOn }) => dependsOn === undefined)
       return harm && violationOfHarm(harm)
     }
     const line: Harms["onEvent"] = (event) => {
@@ -142,3 +144,14 @@ export const soughtProperty = ({ object, property }: Accepted): Property => {
     events
   )
 }
+
+export const soughtProperty = ({ object, property }: Accepted): Property =>
+  propertyOf(property, (harms, kind) => [harms.find(kind, object) ?? []].flat())
+
+export const dataKeptId = "app.data-kept"
+
+/** For a scenario that replaces nodes. The application's own properties stand for the other claims. */
+export const dataKept = (accepted: ReadonlyArray<Accepted>): Property =>
+  propertyOf(dataKeptId, (harms, kind) =>
+    harms.all.filter((harm) => harm.kind === kind && !isAccepted(accepted, dataKeptId, harm.subject))
+  )

@@ -15,7 +15,7 @@ export interface Extent {
   readonly incomplete?: Iterable<string> | undefined
   /** The namespaces that were asked for. Default: all. */
   readonly namespaces?: Iterable<string> | undefined
-  /** True if the input does not say that. It then covers the namespaces of its objects, and all with kube-system. */
+  /** True if the input does not say that. It then covers the namespaces of its objects, or all with a system one. */
   readonly infersNamespaces?: boolean | undefined
 }
 
@@ -23,6 +23,9 @@ interface Period {
   readonly from_ms: number
   until_ms: number
 }
+
+/** A list of all namespaces has the pods of the cluster's DNS. OpenShift runs no pod in kube-system. */
+const systemNamespaces: ReadonlySet<string> = new Set(["kube-system", "openshift-dns"])
 
 const isClusterScoped = (resource: string): boolean => (kindOf(resource) ?? builtInKind(resource))?.namespaced === false
 
@@ -76,7 +79,7 @@ export class Coverage {
   noteObject(resource: string, namespace: string | undefined): void {
     if (this.#infersResources && !this.#periods.has(resource)) this.begin(resource, -Infinity)
     if (!this.#infersNamespaces || !namespace) return
-    if (namespace === "kube-system") this.#namespaces = undefined
+    if (systemNamespaces.has(namespace)) this.#namespaces = undefined
     this.#namespaces?.add(namespace)
   }
 

@@ -1,5 +1,6 @@
 /** Turns what `judge` has checked into claims and findings. The command and the library's `judge()` share it. */
 import { inRecordings, type Judged } from "#properties/harness/judge/check.ts"
+import { releaseCaveat } from "#properties/harness/engine/mode/kubernetes-flag.ts"
 import { doubtsOf, heldSentence } from "#properties/harness/judge/check/doubts.ts"
 import type { AllowedBreach, Breach, Verdict } from "#properties/harness/judge/check/verdict.ts"
 import type { Choice } from "#properties/harness/engine/check/selection.ts"
@@ -115,6 +116,7 @@ export const evidenceOf = (judged: Judged, choice: Choice, pages: Pages = new Ma
     only: choice.only,
     findings,
     undecided: doubtsOf(judged),
+    caveat: judged.release && releaseCaveat(judged.release.version),
     sentences: { held: heldSentence(judged), violated: violatedSentence(findings) }
   }
 }

@@ -80,6 +80,13 @@ describe("the flag that a reason names settles it", () => {
     expect((await run("judge", "later-release.json", "--kubernetes", "1.37")).status).toBe(0)
   })
 
+  it("for the later release of the nodes beside manifests", async () => {
+    const cluster = written({ nodes: [{ name: "pool", count: 3, cpu: 4, memory: "8Gi", kubelet: "1.38" }] })
+    const check = (...flags) => run("check", "-f", "chart/app.json", "--cluster", cluster, ...quickly, ...flags)
+    expect(await check()).toMatchObject({ status: 5, stdout: expect.stringContaining("--kubernetes 1.37") })
+    expect((await check("--kubernetes", "1.37")).status).toBe(0)
+  })
+
   it("for a patch release", async () => {
     const [set] = JSON.parse(textOf("patch-release.json")).items.filter(({ kind }) => kind === "StatefulSet")
     const manifest = written({ ...set, metadata: { name: "store" } })
@@ -115,9 +122,23 @@ it.each([
   expect((await forecast(edited(file, from, to))).status).toBe(0)
 })
 
-it("a loss of data replays, and can be waived", async () => {
+it("the line of a verdict held names a release that Plimsoll does not know", async () => {
+  const caveat = (followed, named) => new RegExp(`^held: .*checked as Kubernetes ${followed},.* ${named}\\)$`, "m")
+  const old = edited("kubeadm.json", /v1\.3\d/g, "v1.28")
+  expect((await forecast(old)).stdout).toMatch(caveat("1.34", "1.28"))
+  expect((await run("judge", old)).stdout).toMatch(caveat("1.34", "1.28"))
+  expect((await forecast("kubeadm.json")).stdout).not.toContain("checked as")
+  const stated = await run("check", "-f", "chart/app.json", "--kubernetes", "1.40", ...quickly)
+  expect(stated.stdout).toMatch(caveat("1.37", "1.40"))
+})
+
+it("a loss of data replays, has a scenario, and can be waived", async () => {
   expect((await forecast("erased.json")).status).toBe(2)
   expect((await run("replay", "plimsoll-out/app.data-kept.ndjson")).stdout).toContain("it loses local data")
+  const repeated = await run("run", "plimsoll-out/app.data-kept.scenario.yaml", "--json")
+  const [{ id, trace }] = JSON.parse(repeated.stdout).findings
+  expect([repeated.status, id]).toEqual([2, "app.data-kept"])
+  expect(await run("replay", trace)).toMatchObject({ status: 0, stdout: expect.stringContaining(id) })
   const waiver = { property: "app.data-kept", object: "StatefulSet shop/db", reason: "a cache" }
   expect((await forecast("erased.json", "--config", written({ waivers: [waiver] }, "yaml"))).status).toBe(0)
 })

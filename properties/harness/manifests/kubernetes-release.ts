@@ -8,7 +8,7 @@ import {
   laterPatchWithout,
   nearestKnownRelease
 } from "#model/kinds/releases.ts"
-import { laterReleaseDoubt, releaseText } from "#properties/harness/engine/mode/kubernetes-flag.ts"
+import { laterReleaseDoubt, releaseCaveat, releaseText } from "#properties/harness/engine/mode/kubernetes-flag.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 import { type ClusterDescription, releaseNamed } from "#properties/harness/manifests/cluster-description/schema.ts"
@@ -28,7 +28,9 @@ export interface ChosenRelease {
   readonly named: string
   /** For the report. */
   readonly notes: ReadonlyArray<string>
-  /** Present if the input shows a release that Plimsoll does not know. */
+  /** Present if the run follows another release than the named one. */
+  readonly caveat?: string | undefined
+  /** Present if the input shows a later release than Plimsoll knows, and no flag has settled that. */
   readonly doubt?: string | undefined
 }
 
@@ -37,6 +39,7 @@ const chosen = (release: string, origin: string): ChosenRelease => {
   return {
     topology: kubernetes === defaultRelease ? {} : { kubernetes },
     named: release,
+    caveat: releaseCaveat(release),
     notes: [`Kubernetes ${releaseText(release, origin)}`]
   }
 }

@@ -58,6 +58,7 @@ import type { FieldUse } from "#properties/harness/manifests/fields/uses.ts"
 import { withFieldGaps } from "#properties/harness/manifests/fields/verdict.ts"
 import { writtenFieldUses } from "#properties/harness/manifests/versions.ts"
 import { drainFlagNotes } from "#properties/harness/manifests/application/drain-flags.ts"
+import { releaseOfDescription } from "#properties/harness/manifests/kubernetes-release.ts"
 import { unreachedReasons } from "#properties/harness/manifests/application/reach.ts"
 
 export interface Checked {
@@ -255,6 +256,7 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
     oldWarnings: checked.allowsExisting ? old!.warnings : [],
     unexercised: new Set(propertyIds.filter((id) => !claims.some((claim) => claim.id === id && claim.premises !== 0)))
   })
+  const { caveat, doubt } = releaseOfDescription(prepared.cluster ?? {})
   const knownDefects = workedAroundIn(outcomes)
   return {
     claims,
@@ -263,7 +265,8 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
     findings: [...findings, ...waived.findings],
     knownDefects,
     warnings: waived.warnings,
-    undecided: undecidedOf(checked, context),
+    undecided: [...undecidedOf(checked, context), ...(doubt === undefined ? [] : [doubt])],
+    caveat,
     notChecked: notCheckedIn(checked),
     facts: [
       ...applicationFacts(prepared, outcomes, runsText(checked), wall_ms),

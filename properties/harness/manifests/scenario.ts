@@ -46,6 +46,8 @@ export interface Scenario extends Prepared {
   readonly hasChanged: boolean
   /** Why a part of the manifests could not be checked. */
   readonly undecided: ReadonlyArray<string>
+  /** That of its release. */
+  readonly caveat: string | undefined
   readonly chart: ChartOptions
   readonly checks: Pick<Script, "accepted" | "requires" | "expectations" | "checksCluster">
   /** The modules of properties. Files of expectations are in `checks`. */
@@ -73,7 +75,7 @@ export interface Additions {
   /** The manifests of a scenario with `from` or `gitops`. */
   readonly versions?: ScenarioVersions | undefined
   /** Present if the manifests are a snapshot of a cluster. */
-  readonly snapshot?: (Prepared & Pick<Scenario, "undecided">) | undefined
+  readonly snapshot?: (Prepared & Pick<Scenario, "caveat" | "undecided">) | undefined
 }
 
 /** Neighbouring paths are read together, as `check -f` reads its files. */
@@ -128,6 +130,15 @@ const withKindsOf = (prepared: Prepared, later: ReadonlyArray<ScriptObject>): Pr
   const { application } = prepared
   const resources = [...new Set([...application.topology.resources ?? [], ...resourcesFor(later)])]
   return { ...prepared, application: { ...application, topology: { ...application.topology, resources } } }
+}
+
+/** A snapshot has chosen its own release. */
+const verdictLimitsOf = (
+  { snapshot, versions }: Additions, cluster: ClusterDescription = {}
+): Pick<Scenario, "caveat" | "undecided"> => {
+  if (snapshot !== undefined) return { caveat: snapshot.caveat, undecided: snapshot.undecided }
+  const { caveat, doubt } = releaseOfDescription(cluster)
+  return { caveat, undecided: [...versions?.undecided ?? [], ...doubt === undefined ? [] : [doubt]] }
 }
 
 /** Paths in the scenario are relative to `directory`. Throws BadInput. */
@@ -187,7 +198,7 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
     ...prepared, notes: [...notes, ...prepared.notes], file: at.file, seed, filter: { only, skip },
     chart, cluster, namespace, controllerFaults, steps, oldApply: versions?.oldApply,
     hasChanged: foundWith !== undefined && foundWith !== manifestsDigestOf(prepared.application, steps),
-    undecided: (versions ?? snapshot)?.undecided ?? [],
+    ...verdictLimitsOf(additions, cluster),
     aimed: steps.map((step, i) => ({ step, mustAffect: childOf(written[i]!.at, "mustAffect").value === true })),
     ...helm === true && !versions && { forHelm: { timeout_ms: helmTimeout * 1000, manifests: first, options } },
     ...typeof helm === "object" && { application: { ...prepared.application, helm } },

@@ -17,7 +17,7 @@ import { placedLater } from "#properties/harness/manifests/scenario.ts"
 import { readParts } from "#properties/harness/manifests/render.ts"
 import { forApply, type Manifest } from "#properties/harness/manifests/render/manifest.ts"
 import { isStored } from "#properties/harness/judge/read/observations.ts"
-import { assumptionsOf, gapsOf, whyUnmodelled } from "#properties/harness/manifests/snapshot/gaps.ts"
+import { assumptionsOf, whyUnmodelled } from "#properties/harness/manifests/snapshot/unmodelled.ts"
 import { describedNodes, type Nodes } from "#properties/harness/manifests/snapshot/nodes.ts"
 import { type ClusterState, type Found, readClusterState } from "#properties/harness/manifests/snapshot/read.ts"
 import { withRevisions } from "#properties/harness/manifests/snapshot/revisions.ts"
@@ -35,7 +35,12 @@ import {
 import { trustedCoverage } from "#properties/harness/manifests/snapshot/partial-lists.ts"
 import { isFinished, withoutIdleFinishedPods } from "#properties/harness/manifests/snapshot/finished-pods.ts"
 import { releaseOfSnapshot } from "#properties/harness/manifests/snapshot/release.ts"
-import { type Gap, momentGaps, releaseAssumptions } from "#properties/harness/manifests/snapshot/assumptions.ts"
+import {
+  coverageGaps,
+  type Gap,
+  momentGaps,
+  releaseAssumptions
+} from "#properties/harness/manifests/snapshot/assumptions.ts"
 import { installerOf, withInstaller } from "#properties/harness/manifests/snapshot/installer.ts"
 
 export const snapshotLimits = { nodes: 300, pods: 10_000 } as const
@@ -78,6 +83,8 @@ export interface LoadedSnapshot {
   readonly manifests: ReadonlyArray<Manifest>
   readonly assumptions: ReadonlyArray<string>
   readonly gaps: ReadonlyArray<Gap>
+  /** That of its release. */
+  readonly caveat: string | undefined
   /** By subject, such as "Deployment shop/web": why nothing can be said about it. */
   readonly unmodelled: ReadonlyMap<string, string>
   /** With those of the manifests. */
@@ -241,7 +248,8 @@ const load = (state: ClusterState, found: ReadonlyArray<Found>, options: Options
       .filter(({ kind }) => ["Service", "NodePool", "MachineDrainRule"].includes(kind)),
     webhooks: webhooksOf([...latest.values()], given, covers).all,
     assumptions: assumptionsOf(snapshot, times.taken_ms, configurations.length > 0 || coversWebhooks(covers)),
-    gaps: [...ofRelease.gaps, ...ofMoments, ...gapsOf(given, supplied, covers, state.takesCovers)],
+    gaps: [...ofRelease.gaps, ...ofMoments, ...coverageGaps(given, supplied, covers, state.takesCovers)],
+    caveat: release.caveat,
     unmodelled,
     notes: [...release.notes, ...ofRelease.notes, ...ofKept, ...state.notes]
   }

@@ -6,7 +6,13 @@ import { Command, Facts, plural } from "#traces/viewer/campaign/parts.tsx"
 type Member = ForecastCause["members"][number]
 
 const Details = ({ cause, dependsOn, remedy }: Member): JSX.Element => (
-  <Facts facts={[["Cause", cause], ...(dependsOn ? [["Depends on", dependsOn] as const] : []), ...(remedy ? [["Remedy", remedy] as const] : [])]} />
+  <Facts
+    facts={[
+      ["Cause", cause],
+      ...(dependsOn ? [["Depends on", dependsOn] as const] : []),
+      ...(remedy ? [["Remedy", remedy] as const] : [])
+    ]}
+  />
 )
 
 const Cause = ({ claim, folded, label, members, replay, tone }: ForecastCause): JSX.Element => {

@@ -18,9 +18,15 @@ export const releaseText = (release: string, origin: string = ""): string => {
   return `${release}${origin}${nearest === release ? "" : `; Plimsoll knows ${known}, and follows ${nearest}`}`
 }
 
+/** For the line of a verdict *held*. Undefined if the run has followed the release itself. */
+export const releaseCaveat = (release: string): string | undefined => {
+  const nearest = nearestKnownRelease(release)
+  return nearest === release ? undefined : `checked as Kubernetes ${nearest}, because Plimsoll does not know ${release}`
+}
+
 /**
- * Why an input of this release cannot be *held*, unless the user has stated the release. For a release before the known
- * ones, the report only says which release the run follows.
+ * Why an input of this release cannot be *held*, unless the user has stated the release. A later release may have
+ * changed anything. An earlier one gets only `releaseCaveat`: its stored objects show which features it has.
  */
 export const laterReleaseDoubt = (shown: string): string | undefined => {
   if (!isUnknownLater(shown)) return undefined

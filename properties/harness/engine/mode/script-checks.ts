@@ -12,7 +12,7 @@ import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import type { Options } from "#properties/harness/engine/run.ts"
 import { operatorProperties } from "#properties/operator.ts"
 import { always, type Property, satisfied, type Sometimes } from "#properties/framework/property.ts"
-import { soughtProperty } from "#properties/application/forecast/claims.ts"
+import { dataKept, dataKeptId, soughtProperty } from "#properties/application/forecast/claims.ts"
 
 /** Counts each event that reaches the condition as a case, so that a condition that no run reaches is noticed. */
 const counted = (property: Sometimes): Property => ({
@@ -42,9 +42,11 @@ export const scriptChecks = (
   // With a real controller, the manifests alone do not say which pods should run.
   const ofApplication = script.isLive !== true ? applicationProperties(script)
     : [...operatorProperties, ...applicationProperties(script).filter(({ kind }) => kind !== "eventually")]
-  const builtIn = [...ofApplication, ...checksCluster ? clusterProperties : [],
+  const replacesNodes = script.steps?.some(({ type }) => type === "replaceNodes") === true
+  const ofNodes = replacesNodes ? [dataKept(script.accepted ?? [])] : []
+  const builtIn = [...ofApplication, ...ofNodes, ...checksCluster ? clusterProperties : [],
     ...expectations.flatMap(({ expectation, where }) => propertiesOf(expectation, where))]
-  const others = [...requirementNames.map((name) => `app.${name}`), ...upgradePropertyIds]
+  const others = [...requirementNames.map((name) => `app.${name}`), ...upgradePropertyIds, dataKeptId]
     .filter((other) => !builtIn.some(({ id }) => id === other))
   const { all, ids, own } = select(builtIn, choice, others)
   const dropped = script.requires?.find((name) => !ids.has(`app.${name}`))

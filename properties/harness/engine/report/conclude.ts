@@ -7,7 +7,15 @@ import type { Claim, Conclusion, Finding, Reason, Report } from "#properties/har
 
 export type Evidence = Pick<
   Report,
-  "claims" | "findings" | "hasNoJudgedRun" | "only" | "sentences" | "suiteExitCode" | "undecided" | "unmodelled"
+  | "caveat"
+  | "claims"
+  | "findings"
+  | "hasNoJudgedRun"
+  | "only"
+  | "sentences"
+  | "suiteExitCode"
+  | "undecided"
+  | "unmodelled"
 >
 
 const namedIds_max = 3
@@ -71,7 +79,10 @@ export const conclude = (evidence: Evidence): Conclusion => {
   if (evidence.hasNoJudgedRun === true) return conclusion("crash", "Plimsoll's own failures left no run to judge by")
 
   reasons.push(...unexercisedRequests(evidence))
-  if (reasons.length === 0) return conclusion("held", sentences.held ?? "no property was violated")
+  if (reasons.length === 0) {
+    const held = sentences.held ?? "no property was violated"
+    return conclusion("held", evidence.caveat === undefined ? held : `${held} (${evidence.caveat})`)
+  }
   const more = reasons.length > 1 ? ` (and ${plural(reasons.length - 1, "more reason")})` : ""
   return conclusion("unknown", reasons[0]!.message.split("\n")[0] + more)
 }

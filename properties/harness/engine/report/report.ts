@@ -203,6 +203,8 @@ export interface Report {
   readonly suiteExitCode?: number
   /** Replace the usual sentences of the last line. */
   readonly sentences?: { readonly held?: string | undefined; readonly violated?: string | undefined }
+  /** A limit of the whole check, which the last line adds to a verdict *held*. */
+  readonly caveat?: string | undefined
   /** The seed, where the mode chose it. */
   readonly seed?: number
   /** The user's main input file. SARIF places a result there that has no line of its own. */

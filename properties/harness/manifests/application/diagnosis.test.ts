@@ -2,8 +2,9 @@
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { JsonPatch } from "effect"
-import { expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
+import { inDirectory } from "#properties/testing/cases.ts"
 import * as exported from "#properties/harness/dev/exported-clusters.ts"
 
 const labels = { app: "web" }
@@ -54,12 +55,17 @@ const cluster = {
   ]
 }
 
-const play = async (objects, steps) => {
+const written = (objects, steps) => {
   const directory = newDirectory()
   const write = (name, value) => writeFileSync(join(directory, name), JSON.stringify(value))
   write("app.json", { apiVersion: "v1", kind: "List", items: objects })
   write("cluster.json", cluster)
   write("s.json", { manifests: "app.json", cluster: "cluster.json", steps })
+  return directory
+}
+
+const play = async (objects, steps) => {
+  const directory = written(objects, steps)
   const { stderr, stdout } = await inProcess("run", join(directory, "s.json"), "--json", "--out", directory)
   expect(stdout, stderr).not.toBe("")
   return JSON.parse(stdout).report
@@ -164,17 +170,20 @@ it.each([
   {
     name: "a budget needs the only replica",
     kind: "budget-allows-none",
-    remedy: "a second replica",
+    remedy: "the only replica",
     objects: [web({}), budget({ minAvailable: 1 })],
     steps: drain
   }
 ])("$name", async ({ field, kind, objects, remedy = "", steps = ["settle"] }) => {
   const [{ diagnosis, trace }] = (await play(objects, steps)).findings
-  expect(diagnosis).toMatchObject({ cause: { kind }, remedy: { says: expect.stringContaining(remedy) } })
+  expect(diagnosis).toMatchObject({
+    cause: { kind },
+    remedy: { says: expect.stringContaining(remedy), isVerified: true }
+  })
   if (field !== undefined) expect(diagnosis.field).toBe(field)
   const { chain } = JSON.parse((await inProcess("show", trace, "--why", "--json")).stdout)
   const inChain = chain.find((link) => link.diagnosis !== undefined).diagnosis
-  expect([inChain.cause, inChain.remedy]).toEqual([diagnosis.cause, diagnosis.remedy])
+  expect([inChain.cause, inChain.remedy]).toEqual([diagnosis.cause, { ...diagnosis.remedy, isVerified: undefined }])
   expect(await play(patchedBy(objects, diagnosis), steps)).toMatchObject({ verdict: "held", findings: [] })
 })
 
@@ -188,6 +197,43 @@ it("a rollout needs a volume that the old pod has on another node", async () => 
   const [{ diagnosis }] = (await play(objects, restart)).findings
   expect(diagnosis).toMatchObject({ cause: { kind: "volume-attached-elsewhere" }, field: inTemplate("volumes") })
   expect(await play(patchedBy(objects, diagnosis), restart)).toMatchObject({ verdict: "held" })
+})
+
+describe("the text", () => {
+  const printed = async (objects, steps) => (await inDirectory(written(objects, steps), "run", "s.json")).stdout
+
+  it("of check -f has a remedy with the field that it changes, and that of show --why has none", async () => {
+    const { strategy: _, ...spec } = web(antiAffinity, 2).spec
+    const directory = written([{ ...web(), spec }], [])
+    const flags = ["--cluster", "cluster.json", "--runs", "0", "--faults", "none", "--jobs", "1", "--fail-fast"]
+    const { stdout } = await inDirectory(directory, "check", "-f", "app.json", ...flags)
+    expect(stdout).toMatch(/Remedy +Set maxUnavailable: 1.*\n +Change +.*spec\.strategy\.rollingUpdate\.maxUnavailable/)
+    const why = await inDirectory(directory, "show", "plimsoll-out/app.rollout-finishes.ndjson", "--why")
+    expect(why.stdout).toContain(inTemplate("affinity.podAntiAffinity"))
+    expect(why.stdout).not.toContain("Remedy")
+  })
+
+  it("has a remedy beside the violation of another workload", async () => {
+    const template = { metadata: { labels: { app: "x" } }, spec: { containers: [container("main", { cpu: "8" })] } }
+    const other = { ...web(), metadata: { name: "x" }, spec: { selector: { matchLabels: { app: "x" } }, template } }
+    expect(await printed([web({ nodeSelector: { disk: "ssd" } }), other], ["settle"])).toContain("Remedy")
+  })
+
+  it.each([
+    [
+      "does not work, because no other node takes the evicted pod",
+      [
+        web({ nodeSelector: { pool: "gpu" }, tolerations: [{ key: "gpu", operator: "Exists" }] }, 2),
+        budget({ minAvailable: 2 })
+      ],
+      drain
+    ],
+    ["cannot be played", [web({ serviceAccountName: "web", priorityClassName: "absent" })], ["settle"]]
+  ])("has only the cause if the remedy %s", async (_, objects, steps) => {
+    const text = await printed(objects, steps)
+    expect(text).toMatch(/^ +Cause /m)
+    expect(text).not.toContain("Remedy")
+  })
 })
 
 it("a budget protects a pod that is not ready", async () => {

@@ -1,4 +1,5 @@
 /** Gives a forecast's violation the files and JSON keys that it would have in a check of manifests. */
+import { dataKeptId } from "#properties/application/forecast/claims.ts"
 import { refText } from "#properties/framework/object-ref.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { withEvents } from "#properties/harness/engine/mode/input-trace.ts"
@@ -45,6 +46,8 @@ const scenarioText = (file: string, { finding, input }: Shown, flags: SnapshotFl
     manifests: filename.map((path) => pathFrom(file, path)),
     ...(covers.length > 0 && { covers }),
     ...(requirement !== undefined && { requirements: [requirement] }),
+    // A pod that has lost its volume often finds no node either, and a run ends at its first violation.
+    ...(id === dataKeptId && { only: [id] }),
     properties: properties && pathFrom(file, properties),
     seed: input.seed,
     steps: steps.map((step) => writtenStep(step, { objects: [] }))
@@ -63,11 +66,9 @@ export const withFiles = (all: ReadonlyArray<Shown>, flags: SnapshotFlags): Read
     const name = trace.replace(/\.ndjson(?:\.gz)?$/, "")
     const file = `${name}.scenario.yaml`
     const canBeReadAgain = ![...flags.filename, flags.cluster ?? ""].some(isStream)
-    // A scenario does not check for a loss of data.
-    const scenario =
-      canBeReadAgain && property !== "app.data-kept"
-        ? writtenIfPossible(file, () => writeText(file, scenarioText(file, shown, flags), true))
-        : undefined
+    const scenario = canBeReadAgain
+      ? writtenIfPossible(file, () => writeText(file, scenarioText(file, shown, flags), true))
+      : undefined
     const first = all.find(({ finding }) => finding.property === property && finding.trace !== undefined)
     const write = (path: string): void =>
       void writeTracePage(path, { ...withEvents(readTrace(trace), trace), file: trace }, true)

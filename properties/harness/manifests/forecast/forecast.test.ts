@@ -261,6 +261,25 @@ it.each([
   expect([status, undecided]).toEqual([5, [expect.stringContaining(text)]])
 })
 
+it.each([
+  ["kube-system", 0],
+  ["openshift-dns", 0],
+  ["bank", 5]
+])("takes a list with a pod in %s for that of all namespaces, or not", async (namespace, status) => {
+  const items = [...nodes, ...deployment("api", ["n1"]), pod("dns", "n2", podSpec(), { namespace })]
+  expect((await forecast(items, "--covers", "pdb")).status).toBe(status)
+})
+
+it.each([
+  [[], "Set maxUnavailable: 1 in the budget."],
+  [["--fail-fast"], ""]
+])("prints a remedy only if it was played: %j", async (flags, remedy) => {
+  const items = [...nodes, ...deployment("api", ["n1", "n2"]), budget("api", { minAvailable: 2 }), pod("bare", "n1")]
+  const { causes, harms } = (await forecast(items, ...whole, "--surge", "1", ...flags)).forecast
+  expect(causes.map(({ members }) => members[0].remedy)).toEqual([remedy, ""])
+  expect(harms[0].isRemedyVerified).toBe(remedy !== "")
+})
+
 it("keeps no value of a Secret, a ConfigMap or env", async () => {
   const spec = podSpec()
   spec.containers[0].env = [{ name: "TOKEN", value: "canary-env" }]

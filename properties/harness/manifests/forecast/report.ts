@@ -258,12 +258,14 @@ const forecastJson = ({ loaded, ran, settings }: Forecast, results: ReadonlyArra
   }))
 })
 
-const fullSnapshotHint = `${snapshotCommand} takes a full snapshot`
+const fullInputRows = ({ gaps }: LoadedSnapshot): ReadonlyArray<Fact> =>
+  gaps.some(isOfInput) ? [["Full input", `${snapshotCommand} takes a full snapshot`]] : []
 
 const allowedText = ({ claim, harm, waiver }: Result): string => `${claim!.id} on ${harm.subject}: ${waiver}`
 
 export const forecastReport = (forecast: Forecast, context: ModeContext): Report => {
   const { loaded, ran, settings, wall_ms } = forecast
+  const { seed } = settings
   const results = selectedResults(forecast)
   const allowed = results.filter(({ waiver }) => waiver !== undefined)
   const dependencies = results.filter((result) => isDependency(result) && result.waiver === undefined)
@@ -283,12 +285,10 @@ export const forecastReport = (forecast: Forecast, context: ModeContext): Report
   const zoneOf = (node: string): string => loaded.topology.workers.find(({ name }) => name === node)?.zone ?? ""
   const commandAt = (at_ms: number): string | undefined =>
     trace && `${commandText(["show", trace], { at: `${Math.floor(at_ms / 1_000)}s` })} -- kubectl get pods -A -o wide`
-  const { seed } = settings
   const causes = causesOf(results, (result) => violations.get(result)?.replay)
   const totals = totalsOf(results)
   const headline: Fact = ["Forecast", totalsText(totals)]
-  const fullInput = listed("Full input", loaded.gaps.some(isOfInput) ? [fullSnapshotHint] : [])
-  const facts = [...factsOf(loaded, settings, ran), ...fullInput]
+  const facts = [...factsOf(loaded, settings, ran), ...fullInputRows(loaded)]
   return {
     claims,
     findings,
@@ -309,6 +309,7 @@ export const forecastReport = (forecast: Forecast, context: ModeContext): Report
     ],
     forecast: { totals: totalsText(totals), causes },
     upgrade: first && upgradedNodesOf(first, results, zoneOf, commandAt),
+    caveat: loaded.caveat,
     sentences: { held: heldSentence(results) },
     statistics: { runs: ran.length, faults: addedCounts(ran.map(({ played }) => played.faults)) },
     seed,

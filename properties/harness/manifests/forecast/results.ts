@@ -9,7 +9,7 @@ import type { Disruption } from "#properties/harness/manifests/forecast/plan.ts"
 import type { Played } from "#properties/harness/manifests/forecast/play.ts"
 import type { Requirements } from "#properties/harness/manifests/application/flags.ts"
 import type { LoadedSnapshot } from "#properties/harness/manifests/snapshot.ts"
-import { withBothProcedures } from "#properties/harness/manifests/forecast/procedure.ts"
+import { withBothProcedures } from "#properties/harness/manifests/snapshot/assumptions.ts"
 
 export interface PlayedDisruption {
   readonly disruption: Disruption

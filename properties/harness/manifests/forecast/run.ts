@@ -20,7 +20,7 @@ import type { ManifestsFlags } from "#properties/harness/manifests/flags.ts"
 import { readSettings } from "#properties/harness/manifests/settings.ts"
 import type { LoadedSnapshot } from "#properties/harness/manifests/snapshot.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { surgeFor } from "#properties/harness/manifests/forecast/procedure.ts"
+import { surgeFor } from "#properties/harness/manifests/snapshot/assumptions.ts"
 import { playedRemedies } from "#properties/harness/manifests/forecast/played-remedies.ts"
 
 /** A snapshot of up to so many pods is upgraded in `defaultOrders` more orders. */

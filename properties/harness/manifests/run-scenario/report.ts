@@ -102,6 +102,7 @@ const reportOf = (played: Played, scenario: Scenario, isVerbose: boolean): Repor
     ],
     facts: applicationFacts(scenario, outcomes, runs, wall_ms),
     statistics: statisticsOf(outcomes),
+    caveat: scenario.caveat,
     sentences: {
       held: "every step succeeded, and no property was violated",
       violated: failedStep && `the step at ${sourceText(failedStep.source)} failed`

@@ -12,6 +12,7 @@ export const snapshotCommand = "plimsoll record --snapshot --out cluster.ndjson.
 export interface PreparedSnapshot extends Prepared {
   /** What the snapshot cannot show. */
   readonly undecided: ReadonlyArray<string>
+  readonly caveat: string | undefined
 }
 
 export const preparedSnapshot = (loaded: LoadedSnapshot): PreparedSnapshot => {
@@ -41,6 +42,7 @@ export const preparedSnapshot = (loaded: LoadedSnapshot): PreparedSnapshot => {
     undecided: gaps.map((gap) =>
       isOfInput(gap) ? `${gap.message}; ${snapshotCommand} takes a full snapshot` : gap.message
     ),
+    caveat: loaded.caveat,
     warnings: [],
     kindsWithoutDefinition: [],
     waivers: [],

@@ -1,58 +1,13 @@
-/** What a snapshot cannot show, what is not modelled in it, and what a run therefore assumes. */
+/** What no input and no flag can settle: what is not modelled in a snapshot, and how its programs are simulated. */
 import { Evidence } from "#impl/cluster/snapshot/evidence.ts"
 import { isAssumed } from "#impl/cluster/snapshot/assumed-owners.ts"
 import { belongsToNode, type Snapshot } from "#model/events/snapshot.ts"
-import { type ApiObject, isKind, keyOf } from "#model/kinds.ts"
+import { keyOf } from "#model/kinds.ts"
 import { gapsIn } from "#model/objects/fields/gaps.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
-import { claimsOf } from "#model/objects/volume-constants.ts"
 import { nodesText as namesText } from "#properties/application/forecast/claims.ts"
 import type { ClusterState } from "#properties/harness/manifests/snapshot/read.ts"
-import type { Gap } from "#properties/harness/manifests/snapshot/assumptions.ts"
-
-const distinct = (names: ReadonlyArray<string>): ReadonlyArray<string> => [...new Set(names)].toSorted()
-
-/** `supplied` are the objects that were added to those of the file. */
-export const gapsOf = (
-  objects: ReadonlyArray<ApiObject>,
-  supplied: ReadonlyArray<ApiObject>,
-  covers: ClusterState["covers"],
-  takesCovers: boolean
-): ReadonlyArray<Gap> => {
-  const advice = (text: string): string => (takesCovers ? `; ${text}` : "")
-  const pods = objects.filter((object) => isKind(object, "Pod")).filter((pod) => isActive(pod) && !belongsToNode(pod))
-  const unguarded = distinct(pods.map(({ metadata }) => metadata.namespace)).filter(
-    (namespace) => !covers("poddisruptionbudgets", namespace)
-  )
-  const used = new Set(pods.flatMap(claimsOf))
-  const claims = supplied
-    .filter((object) => isKind(object, "PersistentVolume"))
-    .map(({ spec: { claimRef } }) => `${claimRef!.namespace}/${claimRef!.name}`)
-    .filter((claim) => used.has(claim))
-  const nodes = supplied.filter((object) => isKind(object, "Node")).map(keyOf)
-  const gaps: ReadonlyArray<Gap | false> = [
-    unguarded.length > 0 && {
-      about: "budgets",
-      namespaces: unguarded,
-      message:
-        `the input does not show the PodDisruptionBudgets of ${namesText(unguarded)}` +
-        advice("if it has all that exist, pass --covers pdb")
-    },
-    claims.length > 0 && {
-      about: "volumes",
-      message: `the input does not show where the volumes of ${namesText(claims)} are`
-    },
-    !covers("pods") && {
-      about: "pods",
-      message:
-        "the input may lack pods that take room on the nodes" +
-        advice("if it has all, pass --covers all-namespaces,pods")
-    },
-    nodes.length > 0 && { about: "nodes", message: `the input has pods on ${namesText(nodes)}, and no such Node` }
-  ]
-  return gaps.filter((gap) => gap !== false)
-}
 
 /** Why the placement of the pod's replacement is not modelled. */
 export const whyUnmodelled = (pod: Pod, covers: ClusterState["covers"], release?: string): string | undefined => {
@@ -69,6 +24,8 @@ export const whyUnmodelled = (pod: Pod, covers: ClusterState["covers"], release?
   )
   return found && `${found.field} is not modelled`
 }
+
+const distinct = (names: ReadonlyArray<string>): ReadonlyArray<string> => [...new Set(names)].toSorted()
 
 export const assumptionsOf = (snapshot: Snapshot, taken_ms: number, hasWebhooks: boolean): ReadonlyArray<string> => {
   const evidence = new Evidence(snapshot, taken_ms)
