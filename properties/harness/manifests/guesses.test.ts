@@ -138,7 +138,7 @@ it("a loss of data replays, has a scenario, and can be waived", async () => {
   const repeated = await run("run", "plimsoll-out/app.data-kept.scenario.yaml", "--json")
   const [{ id, trace }] = JSON.parse(repeated.stdout).findings
   expect([repeated.status, id]).toEqual([2, "app.data-kept"])
-  expect(await run("replay", trace)).toMatchObject({ status: 0, stdout: expect.stringContaining(id) })
+  expect(await run("replay", trace)).toMatchObject({ status: 0, stdout: expect.stringMatching(/^same/) })
   const waiver = { property: "app.data-kept", object: "StatefulSet shop/db", reason: "a cache" }
   expect((await forecast("erased.json", "--config", written({ waivers: [waiver] }, "yaml"))).status).toBe(0)
 })
