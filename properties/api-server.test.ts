@@ -2,6 +2,7 @@
 import { expect, it } from "vitest"
 import { properties } from "#properties/api-server.ts"
 import { broken, type Given, lined, named } from "#properties/testing/history.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { Outcomes } from "#properties/testing/outcomes.ts"
 import { History } from "#properties/framework/history.ts"
 import type { LeadsTo } from "#properties/framework/property.ts"
@@ -36,7 +37,7 @@ it("a list after SIGTERM is exempt only for a custom resource", () => {
     .event(2_000, "api-server/0", { type: "read.requested", resource })
     .check("api-server.no-requests-after-shutdown")
   expect(listing("widgets.example.com")).toBe("unknown-arrival")
-  expect(listing("customresourcedefinitions")).toContain("after SIGTERM")
+  expectNearMiss("unknown-arrival", listing("customresourcedefinitions")).toContain("after SIGTERM")
 })
 
 it("an API server must become ready until its machine signals it to stop, whatever it reports", () => {

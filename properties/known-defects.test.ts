@@ -7,6 +7,7 @@ import { judging } from "#properties/harness/engine/mode/checks.ts"
 import { Run } from "#properties/harness/engine/run.ts"
 import { knownDefects } from "#properties/known-defects.ts"
 import { eventually } from "#properties/framework/property.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { smallRun } from "#properties/testing/small-run.ts"
 import { checkRun, manager, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
@@ -65,7 +66,7 @@ it("exceeding maxUnavailable is known only if an old ReplicaSet counted more pod
     .write(20_000, "update", "replicasets", set("b", 2, 4, available))
     .check("deployment.max-unavailable-respected")
   expect(withAvailable(4)).toBe("stale-available-count")
-  expect(withAvailable(3)).toContain("expected at least 3")
+  expectNearMiss("stale-available-count", withAvailable(3)).toContain("expected at least 3")
 })
 
 it("exceeding maxSurge is known for the guessed share of a ReplicaSet without size annotations", () => {
@@ -99,13 +100,15 @@ describe("a Job with an interim condition that does not finish", () => {
     const status = { conditions: [{ type: "FailureTarget", status: "True" }] }
     const after = (code?: number) => stuck(new Outcomes(), { suspend: true }, status, code)
     expect(after(422)).toBe("suspended-job-cannot-finish")
-    for (const code of [undefined, 409]) expect(after(code)).toContain("neither Complete nor Failed")
+    for (const code of [undefined, 409]) {
+      expectNearMiss("suspended-job-cannot-finish", after(code)).toContain("neither Complete nor Failed")
+    }
   })
   it("is known after a clock jump only when the API server rejects its status", () => {
     const status = { startTime: "2030-01-01T00:00:00Z", conditions: [{ type: "SuccessCriteriaMet", status: "True" }] }
     const jumped = () => new Outcomes().event(0, "machine/cp-0", { type: "machine.clockJumped" })
     expect(stuck(jumped(), {}, status, 422)).toBe("completion-before-start")
-    expect(stuck(jumped(), {}, status)).toContain("neither Complete nor Failed")
+    expectNearMiss("completion-before-start", stuck(jumped(), {}, status)).toContain("neither Complete nor Failed")
     expect(stuck(new Outcomes(), {}, status, 422)).toContain("neither Complete nor Failed")
   })
 })
@@ -146,7 +149,7 @@ it("a condition without a status is known only in a recording, if an unschedulab
     .check("node-lifecycle.pod-condition-status-valid")
   const unschedulable = pod("old", { type: "PodScheduled", status: "False" })
   expect(after(unschedulable, true)).toBe("patch-hits-namesake")
-  expect(after(pod("old"), true)).toContain("expected True, False or Unknown")
+  expectNearMiss("patch-hits-namesake", after(pod("old"), true)).toContain("expected True, False or Unknown")
   expect(after(unschedulable, false)).toContain("expected True, False or Unknown")
 })
 
@@ -157,7 +160,7 @@ it("a stuck rollback is known only if the pod got its revision before the correc
     { ...ownedBy("StatefulSet", "db"), labels: { "controller-revision-hash": "bad" } })
   const [id, start] = ["stateful-set.outdated-pod-replaced", () => new Outcomes().put(0, "statefulsets", db("bad"))]
   expect(start().put(0, "pods", pod).put(20_000, "statefulsets", db("good")).check(id)).toBe("stuck-rollback")
-  expect(start().put(20_000, "statefulsets", db("good")).put(60_000, "pods", pod).check(id))
+  expectNearMiss("stuck-rollback", start().put(20_000, "statefulsets", db("good")).put(60_000, "pods", pod).check(id))
     .toContain("instead of replacing it with revision good")
 })
 
@@ -172,7 +175,7 @@ it("a running pod that stays Pending is known only while its container's postSta
     .event(0, "container-runtime/one", { type: "container.started", ...identity }, "c1")
     .check("kubelet.running-status-converges")
   expect(pending()).toBe("blocked-by-post-start-hook")
-  expect(pending("c1")).toContain("has phase Pending")
+  expectNearMiss("blocked-by-post-start-hook", pending("c1")).toContain("has phase Pending")
 })
 
 it("a removed pod's container is known to run only while its postStart hook may not return", () => {
@@ -217,7 +220,7 @@ it("a headless label is known only if the Service has been headless", () => {
     .put(0, "endpointslices", objectOf("EndpointSlice", "web-1", {}, { ...ownedBy("Service", "web"), labels }))
     .check("endpoint-slice.visible-to-proxies")
   expect(from("None")).toBe("stale-headless-label")
-  expect(from("10.0.0.1")).toContain("is not headless")
+  expectNearMiss("stale-headless-label", from("10.0.0.1")).toContain("is not headless")
 })
 
 it("a Service without an EndpointSlice is known only in a recording, if its slice was relabelled", () => {
@@ -228,7 +231,7 @@ it("a Service without an EndpointSlice is known only in a recording, if its slic
     .put(0, "endpointslices", slice(first)).put(1_000, "endpointslices", slice("other"))
     .check("endpoint-slice.converges")
   expect(after("web", true)).toBe("relabelled-slice")
-  expect(after("wrong", true)).toContain("has no EndpointSlice")
+  expectNearMiss("relabelled-slice", after("wrong", true)).toContain("has no EndpointSlice")
   expect(after("web", false)).toContain("has no EndpointSlice")
 })
 
@@ -263,7 +266,7 @@ describe("rejected pods that accumulate", () => {
       outcomes.put(i, "pods", ...[{ phase: "Pending" }, { phase: "Failed", reason: "OutOfcpu" }].map((status) =>
         objectOf("Pod", `agent-${i}`, { spec: { nodeName: "node" }, status }, ownedBy("DaemonSet", "agent"))))
     }
-    expect(outcomes.check(id)).toContain("has 6 rejected pods")
+    expectNearMiss("rejected-pods-pile-up", outcomes.check(id)).toContain("has 6 rejected pods")
     expect(checkRun(id, [overcommit])).toBe("held")
   })
   it.each([
@@ -299,7 +302,7 @@ it("a cycle of foreground deletions is known only if the garbage collector did n
     .put(1_000, "replicasets", member("a", "b", waiting), member("b", "a", waiting)).writtenBy(writer)
     .check("garbage-collector.converges")
   expect(completedBy("kubectl")).toBe("foreground-cycle")
-  expect(completedBy("kube-controller-manager")).toContain("it has the finalizers")
+  expectNearMiss("foreground-cycle", completedBy("kube-controller-manager")).toContain("it has the finalizers")
 })
 
 it("a report lists the known defects among the exemptions, summed over the properties", () => {

@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { uninitializedTaint } from "#model/limits/controllers/cloud-node.ts"
 import { containerOf } from "#model/objects/programs.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const runtime = "container-runtime/one"
@@ -18,7 +19,7 @@ it("a kubelet may patch an outdated status only after a fault", () => {
       .event(2_000, "api-server/0", { ...patch, subresource: "status", key: "web" })
       .check("kubelet.status-patch-targets-same-pod")
   expect(patched(injected(new Outcomes(), 0))).toBe("after-fault")
-  expect(patched(new Outcomes())).toContain("on top of revision 4")
+  expectNearMiss("after-fault", patched(new Outcomes())).toContain("on top of revision 4")
 })
 
 it("a migration may lose a process only if a fault has hit that machine", () => {
@@ -34,7 +35,7 @@ it("a migration may lose a process only if a fault has hit that machine", () => 
       .event(1_003, "machine/one", { type: "vm.resumed", host: "b" }, "one")
       .check("hardware.migration-preserves-processes")
   expect(migrated("one")).toBe("other-fault")
-  expect(migrated("other")).toContain("lost the processes kubelet/one")
+  expectNearMiss("other-fault", migrated("other")).toContain("lost the processes kubelet/one")
 })
 
 describe("a binding to a Node that is not initialized", () => {
@@ -52,12 +53,12 @@ describe("a binding to a Node that is not initialized", () => {
 
   it("is exempt only from a user", () => {
     expect(boundBy(new Outcomes(), "user/0")).toBe("bound-by-user")
-    expect(boundBy(new Outcomes(), "scheduler/0")).toContain("is not initialized")
+    expectNearMiss("bound-by-user", boundBy(new Outcomes(), "scheduler/0")).toContain("is not initialized")
   })
   it("is exempt only if an earlier Node of that name was initialized", () => {
     const after = (old) => boundBy(new Outcomes().put(0, "nodes", old).drop(900, "nodes", old), "scheduler/0")
     expect(after(node("old", []))).toBe("name-reused")
-    expect(after(node("old", fresh.spec.taints))).toContain("is not initialized")
+    expectNearMiss("name-reused", after(node("old", fresh.spec.taints))).toContain("is not initialized")
   })
 })
 
@@ -73,7 +74,7 @@ it("a victim needs no DisruptionTarget only if the scheduler's own patch has rem
       .event(2, "api-server/0", { ...deletion, key: "low" })
       .check("scheduler.deletes-only-victims")
   expect(removedBy("scheduler/0")).toBe("removed-by-patch")
-  expect(removedBy("user/0")).toContain("without setting DisruptionTarget")
+  expectNearMiss("removed-by-patch", removedBy("user/0")).toContain("without setting DisruptionTarget")
 })
 
 it("an eviction may bypass a budget only if that has just been created", () => {
@@ -87,7 +88,7 @@ it("an eviction may bypass a budget only if that has just been created", () => {
       .put(60_000, "pods", pod(ready, evicted))
       .check("disruption.eviction-consumes-budget")
   expect(createdAt(59_900)).toBe("newly-covered")
-  expect(createdAt(55_000)).toContain("Pod default/web")
+  expectNearMiss("newly-covered", createdAt(55_000)).toContain("Pod default/web")
 })
 
 it("a machine group may stay short only if its instance has exceeded the quota", () => {
@@ -98,7 +99,7 @@ it("a machine group may stay short only if its instance has exceeded the quota",
       .event(1_000, "cloud", { type: "instance.failed", reason }, "i-1")
       .check("cloud-provider.group-reaches-target-size", 3_600_000)
   expect(failedWith("QuotaExceeded")).toBe("quota-exceeded")
-  expect(failedWith("SoldOut")).toContain("fewer instances")
+  expectNearMiss("quota-exceeded", failedWith("SoldOut")).toContain("fewer instances")
 })
 
 it("two pods may have one address only if it has left the range of a node", () => {
@@ -111,7 +112,7 @@ it("two pods may have one address only if it has left the range of a node", () =
       .event(0, "container-runtime/two", sandbox, "b")
       .check("node-network.pod-ip-unique")
   expect(besideRange("10.224.1.0/24")).toBe("pod-cidr-changed")
-  expect(besideRange("10.224.0.0/24")).toContain("got IP 10.224.0.2")
+  expectNearMiss("pod-cidr-changed", besideRange("10.224.0.0/24")).toContain("got IP 10.224.0.2")
 })
 
 it("a custom object may outlive its definition only if it was created during the deletion", () => {
@@ -124,7 +125,10 @@ it("a custom object may outlive its definition only if it was created during the
     outcomes.drop(1, definitions, terminating).check("api-server.custom-objects-removed-first")
   const start = () => new Outcomes().put(0, definitions, definition)
   expect(removed(start().put(0, definitions, terminating).put(0, notes, note))).toBe("created-during-deletion")
-  expect(removed(start().put(0, notes, note).put(0, definitions, terminating))).toContain("before its object late")
+  expectNearMiss(
+    "created-during-deletion",
+    removed(start().put(0, notes, note).put(0, definitions, terminating))
+  ).toContain("before its object late")
 })
 
 describe("a volume", () => {
@@ -156,7 +160,7 @@ describe("a volume", () => {
         .event(1, "storage/array", { type: "volume.deleted" }, "h")
         .check("storage.claimed-volume-not-deleted")
     expect(deletedAfter({ deletionTimestamp: "2026-01-01T00:00:00Z" })).toBe("bound-while-terminating")
-    expect(deletedAfter({})).toContain("data")
+    expectNearMiss("bound-while-terminating", deletedAfter({})).toContain("data")
   })
   it("may be attached without a VolumeAttachment only just after its driver has resumed", () => {
     const resumedAt = (at_ms) =>
@@ -165,7 +169,7 @@ describe("a volume", () => {
         .event(0, "machine/cp-0", { type: "process.paused", process: "csi-driver/0" })
         .event(at_ms, "machine/cp-0", { type: "process.resumed", process: "csi-driver/0" })
     expect(attachedTwice(resumedAt(59_000))).toBe("unfenced-attachment")
-    expect(attachedTwice(resumedAt(40_000))).toContain("two")
+    expectNearMiss("unfenced-attachment", attachedTwice(resumedAt(40_000))).toContain("two")
   })
   it("may have two VolumeAttachments only if the second was requested before the first existed", () => {
     const creation = { type: "request.sent", verb: "create", resource: "volumeattachments", key: "two" }
@@ -173,7 +177,7 @@ describe("a volume", () => {
     const first = (outcomes) => outcomes.put(2_000, "volumeattachments", attachment("one"))
     const second = (outcomes) => attachedTwice(outcomes.put(4_000, "volumeattachments", attachment("two")))
     expect(second(first(request(start(), 1_000)))).toBe("late-request")
-    expect(second(request(first(start()), 3_000))).toContain("two")
+    expectNearMiss("late-request", second(request(first(start()), 3_000))).toContain("two")
   })
 })
 
@@ -203,7 +207,7 @@ describe("a container", () => {
         "kubelet.running-pods-fit"
       )
     expect(onNode({})).toBe("capacity-not-reported")
-    expect(onNode({ allocatable: { cpu: "4", pods: "10" } })).toContain("of cpu")
+    expectNearMiss("capacity-not-reported", onNode({ allocatable: { cpu: "4", pods: "10" } })).toContain("of cpu")
   })
   it("may get a lower restartCount only after the disk of its own machine was replaced", () => {
     const replaced = (machine) =>
@@ -213,7 +217,7 @@ describe("a container", () => {
         .put(2, "pods", podWith(reporting({ restartCount: 0 })))
         .check("kubelet.restart-count-monotonic")
     expect(replaced("one")).toBe("records-lost")
-    expect(replaced("other")).toContain("from 5 to 0")
+    expectNearMiss("records-lost", replaced("other")).toContain("from 5 to 0")
   })
   it("may run twice under the policy Never only if its record was gone before the kubelet started", () => {
     const exited = () =>
@@ -227,7 +231,7 @@ describe("a container", () => {
     const restarted = (outcomes) => ofProcess(outcomes, 2, "process.started", "kubelet/one")
     const again = (outcomes) => started(outcomes, 3, "b", 1).check("container-runtime.restart-policy-respected")
     expect(again(restarted(removed(exited())))).toBe("record-lost")
-    expect(again(removed(restarted(exited())))).toContain("Never")
+    expectNearMiss("record-lost", again(removed(restarted(exited())))).toContain("Never")
   })
   it("may lose its readiness without a reason only if its runtime was disturbed", () => {
     const after = (process) => {
@@ -241,7 +245,7 @@ describe("a container", () => {
         .check("kubelet.readiness-loss-justified")
     }
     expect(after(runtime)).toBe("runtime-disturbed")
-    expect(after("kube-proxy/one")).toContain("hasFailedReadiness")
+    expectNearMiss("runtime-disturbed", after("kube-proxy/one")).toContain("hasFailedReadiness")
   })
   it("may become ready before its probe only in a pod that has failed", () => {
     const probed = (status) => podWith(status, {}, { readinessProbe: { httpGet: { path: "/", port: 8080 } } })
@@ -250,7 +254,7 @@ describe("a container", () => {
         .put(5_000, "pods", probed(reporting({ ready: true }, phase)))
         .check("kubelet.ready-needs-probe-success")
     expect(readyIn("Failed")).toBe("probes-ended")
-    expect(readyIn("Running")).toContain("hasPassedProbes")
+    expectNearMiss("probes-ended", readyIn("Running")).toContain("hasPassedProbes")
   })
   it("may have a ready sandbox in a terminated pod only if that was created during the termination", () => {
     const sandbox = (outcomes) => outcomes.event(60_000, runtime, { type: "sandbox.created", ...identity }, "s")
@@ -262,7 +266,7 @@ describe("a container", () => {
         .event(70_000, "kubelet/one", { type: "podWorker.terminated", ...identity }, "web")
         .check("kubelet.terminated-pod-has-no-sandbox")
     expect(terminated(sandbox(terminating(start())))).toBe("late-runtime-call")
-    expect(terminated(terminating(sandbox(start())))).toContain("sandbox s is ready")
+    expectNearMiss("late-runtime-call", terminated(terminating(sandbox(start())))).toContain("sandbox s is ready")
   })
   it("may have its image pulled twice only if the runtime exited while it removed images", () => {
     const pulledAfter = (resource) => {
@@ -277,7 +281,7 @@ describe("a container", () => {
         .check("container-runtime.pull-policy-respected")
     }
     expect(pulledAfter("disk")).toBe("unreported-removal")
-    expect(pulledAfter("memory")).toContain("web:1")
+    expectNearMiss("unreported-removal", pulledAfter("memory")).toContain("web:1")
   })
 })
 
@@ -289,7 +293,7 @@ it("a write may time out in a healthy etcd only if a snapshot has covered its en
       .event(47_000, "api-server/0", { type: "kv.returned", id: "a", outcome: "unknown" })
       .check("etcd.healthy-response-prompt")
   expect(installedAt(40_005)).toBe("entry-skipped-by-snapshot")
-  expect(installedAt(45_000)).toContain("after 7000 ms")
+  expectNearMiss("entry-skipped-by-snapshot", installedAt(45_000)).toContain("after 7000 ms")
 })
 
 it("a budget's status may stay unwritten only if the scale of its pods' owner is unknown", () => {
@@ -301,7 +305,7 @@ it("a budget's status may stay unwritten only if the scale of its pods' owner is
       .put(0, "poddisruptionbudgets", budget)
       .check("disruption.generation-observed")
   expect(withOwner(ownedBy("Widget", "web"))).toBe("scale-unknown")
-  expect(withOwner({})).toContain("PodDisruptionBudget default/all")
+  expectNearMiss("scale-unknown", withOwner({})).toContain("PodDisruptionBudget default/all")
 })
 
 it("a Deployment in a recording may lack its ReplicaSet only if it reports that the creation failed", () => {
@@ -314,7 +318,7 @@ it("a Deployment in a recording may lack its ReplicaSet only if it reports that 
       .check("deployment.converges")
   }
   expect(reporting("False")).toBe("creation-rejected")
-  expect(reporting("True")).toContain("Deployment default/web")
+  expectNearMiss("creation-rejected", reporting("True")).toContain("Deployment default/web")
 })
 
 it("two Services may have one address only if it was freed before the first was committed", () => {
@@ -325,7 +329,7 @@ it("two Services may have one address only if it was freed before the first was 
     outcomes.put(600_000, "services", ...services).check("api-server.service-allocations-unique")
   const taken = () => new Outcomes().put(0, "ipaddresses", address)
   expect(shared(taken().drop(600_000, "ipaddresses", address))).toBe("late-commit")
-  expect(shared(taken())).toContain("both have")
+  expectNearMiss("late-commit", shared(taken())).toContain("both have")
 })
 
 it("a wrong list goes unchecked only if it has a selector, and follows more than 5,000 changes", () => {
@@ -339,7 +343,7 @@ it("a wrong list goes unchecked only if it has a selector, and follows more than
   }
   const byName = { fieldSelector: "metadata.name=one" }
   expect(listedAfter(5_001, byName)).toBe("long-history")
-  expect(listedAfter(5_000, byName)).toContain("with 0 objects")
+  expectNearMiss("long-history", listedAfter(5_000, byName)).toContain("with 0 objects")
   expect(listedAfter(5_001, {})).toContain("with 0 objects")
 })
 
@@ -358,7 +362,7 @@ it("a response may show a change of another's condition only if that client's wr
   }
   expect(afterKubelet(undefined)).toBe("other-writer")
   expect(afterKubelet({ code: 504 })).toBe("other-writer")
-  expect(afterKubelet({ code: 409 })).toContain("changes the condition Initialized")
+  expectNearMiss("other-writer", afterKubelet({ code: 409 })).toContain("changes the condition Initialized")
   expect(afterKubelet({ code: 200, uid: "web", revision: 3 })).toContain("changes the condition Initialized")
 })
 
@@ -382,7 +386,7 @@ it("a request may reach a former endpoint only until its own node has written th
   }
   const failed = ["one", "proxier.syncFailed"]
   expect(reachedAfter(failed)).toBe("stale-rules")
-  expect(reachedAfter(failed, ["one", "proxier.synced"])).toContain("not an endpoint")
+  expectNearMiss("stale-rules", reachedAfter(failed, ["one", "proxier.synced"])).toContain("not an endpoint")
   expect(reachedAfter(["other", "proxier.syncFailed"])).toContain("not an endpoint")
 })
 
@@ -393,7 +397,7 @@ it("a quiescent cluster may still taint a dead node, but not cordon it", () => {
       .put(100_000, "nodes", objectOf("Node", "one", { spec }))
       .check("cluster.quiesces", 1_000)
   expect(after({ taints: [{ key: "node.kubernetes.io/unreachable", effect: "NoExecute" }] })).toBe("rate-limited")
-  expect(after({ unschedulable: true })).toContain("node one was updated")
+  expectNearMiss("rate-limited", after({ unschedulable: true })).toContain("node one was updated")
 })
 
 it("a quiescent node may get memory pressure only if its pods can use up its memory", () => {
@@ -410,7 +414,7 @@ it("a quiescent node may get memory pressure only if its pods can use up its mem
       .check("cluster.quiesces", 1_000)
   }
   expect(using(8_100)).toBe("memory-in-use")
-  expect(using(6_000)).toContain("node one was updated")
+  expectNearMiss("memory-in-use", using(6_000)).toContain("node one was updated")
 })
 
 it("a revision that an etcd member omits goes unchecked only if 10,000 have followed it", () => {
@@ -433,7 +437,7 @@ it("a quiescent cluster may write a pod only if that pod changes by itself", () 
       .put(100_000, "pods", objectOf("Pod", "web", { spec: { containers: [{ name: "main", image }] } }))
       .check("cluster.quiesces", 1_000)
   expect(after("crasher:1")).toBe("pods-change-by-themselves")
-  expect(after("web:1")).toContain("web was created")
+  expectNearMiss("pods-change-by-themselves", after("web:1")).toContain("web was created")
 })
 
 it("a pod of a deleted Node may be terminating only during the quarantine", () => {
@@ -446,7 +450,7 @@ it("a pod of a deleted Node may be terminating only during the quarantine", () =
       .drop(1_000, "nodes", node)
       .check("cluster.workloads-converge", wait_ms)
   expect(after(30_000)).toBe("not-yet-due")
-  expect(after(600_000)).toContain("is still terminating")
+  expectNearMiss("not-yet-due", after(600_000)).toContain("is still terminating")
 })
 
 it("a ResourceQuota does not excuse its own wrong status in a recording", () => {

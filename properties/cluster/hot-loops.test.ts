@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 /** Thirty preemptions in ten seconds, each with four rejected patches of that pod. */
@@ -20,7 +21,7 @@ const retried = (written: string, hasFailed: boolean): string => {
 
 it("a hot loop of the scheduler is a known defect only on the pods of a preemption that fails", () => {
   expect(retried("victim", true)).toBe("preemption-without-backoff")
-  expect(retried("victim", false)).toContain("more than 60 times")
+  expectNearMiss("preemption-without-backoff", retried("victim", false)).toContain("more than 60 times")
   expect(retried("other", true)).toContain("more than 60 times")
 })
 
@@ -74,7 +75,7 @@ it("a mirror pod may be written anew only after the scheduler has preempted it",
   }
   const mirror = { "kubernetes.io/config.mirror": "hash" }
   expect(replacedOften("kube-scheduler", mirror)).toBe("preempted-mirror-pod")
-  expect(replacedOften("kubelet", mirror)).toContain("more than 60 times")
+  expectNearMiss("preempted-mirror-pod", replacedOften("kubelet", mirror)).toContain("more than 60 times")
   expect(replacedOften("kube-scheduler", {})).toContain("more than 60 times")
 })
 
@@ -90,7 +91,9 @@ it("two processes may undo each other's writes only during a fault, and one may 
   }
   const both = ["kubelet/n", "controller-manager/0"]
   expect(loop(both, ["fault.injected"])).toBe("stale-cache")
-  expect(loop(["scheduler/0", "controller-manager/0"], ["fault.injected"])).toContain("more than 60 times")
+  expectNearMiss("stale-cache", loop(["scheduler/0", "controller-manager/0"], ["fault.injected"])).toContain(
+    "more than 60 times"
+  )
   expect(loop(both, [])).toContain("more than 60 times")
   expect(loop(both, ["fault.injected", "fault.ended"])).toContain("more than 60 times")
   expect(loop(["kubelet/n"], ["fault.injected"])).toContain("more than 60 times")

@@ -1,5 +1,6 @@
 /** Recorded expectations postpone a simulated controller's deadline, for their own key and until they expire. */
 import { expect, it } from "vitest"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { manager, objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const labels = { app: "web" }
@@ -17,7 +18,7 @@ it("a ReplicaSet lacks its pod only while its own expectations are unsatisfied",
   const after = (outcomes: Outcomes, after_ms: number) => outcomes.check("replica-set.converges-promptly", after_ms)
   const met = expecting("web").event(1_000, manager, { type: "expectations.met" }, "replicaset:default/web")
   expect(after(expecting("web"), 200_000)).toBe("unobserved-write")
-  expect(after(expecting("web"), 500_000)).toContain("pending since")
+  expectNearMiss("unobserved-write", after(expecting("web"), 500_000)).toContain("pending since")
   expect(after(expecting("other"), 200_000)).toContain("pending since")
   expect(after(met, 200_000)).toContain("pending since")
 })

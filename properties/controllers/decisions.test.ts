@@ -3,6 +3,7 @@ import { expect, it } from "vitest"
 import { epoch_ms } from "#model/limits.ts"
 import { timeOf } from "#model/objects/time.ts"
 import { externalActor } from "#properties/framework/history/clients.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 /** By then, every view has the objects that were written at the start. */
@@ -266,7 +267,7 @@ it("a deletion out of order is the change of 1.37 only for an unavailable pod of
       .check("stateful-set.ordered-deletion")
   }
   expect(outcome(unready)).toBe("unavailable-pods-updated-first")
-  expect(outcome(running)).toContain("No view")
+  expectNearMiss("unavailable-pods-updated-first", outcome(running)).toContain("No view")
   expect(outcome(unready, { podManagementPolicy: "OrderedReady" })).toContain("No view")
   expect(outcome(unready, { updateStrategy: { type: "OnDelete" } })).toContain("No view")
 })

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 it("Endpoints may lack their slice only in a terminating namespace", () => {
@@ -11,5 +12,5 @@ it("Endpoints may lack their slice only in a terminating namespace", () => {
       .put(20_000, "endpoints", objectOf("Endpoints", "db", { subsets }))
       .check("endpoint-slice-mirroring.converges")
   expect(inNamespace({ deletionTimestamp: "2026-01-01T00:00:00Z" })).toBe("namespace-terminating")
-  expect(inNamespace({})).toContain("its slices list []")
+  expectNearMiss("namespace-terminating", inNamespace({})).toContain("its slices list []")
 })

@@ -3,6 +3,7 @@ import { expect, it } from "vitest"
 import { epoch_ms } from "#model/limits.ts"
 import { timeOf } from "#model/objects/time.ts"
 import { managedByController } from "#model/objects/volume-constants.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const labels = { app: "web" }
@@ -31,7 +32,7 @@ it("a ready pod on an Unknown Node is known only if the leader is newer than tha
   const id = "node-lifecycle.silent-node-marked-unknown"
   const taken = { ...lease, spec: { ...lease.spec, holderIdentity: "two" } }
   expect(marked().put(61_000, "leases", taken).check(id)).toContain("pod-marking-lost")
-  expect(marked().check(id)).toContain("is still ready")
+  expectNearMiss("pod-marking-lost", marked().check(id)).toContain("is still ready")
 })
 
 it("an attached volume that its Node lacks is known only if a fault delayed the controller at the removal", () => {
@@ -102,7 +103,7 @@ it("the pod of a replaced Job may keep its finalizer only if the delayed control
       .event(3_000, "world", { type: "fault.ended", fault: { id: 1, type: "watch.hold" } })
       .check("job.orphan-finalizer-removed", 900_000)
   expect(replaced(held(external().led(), 0, "jobs"))).toBe("missed-by-relist")
-  expect(replaced(external().led())).toContain("still has the job-tracking finalizer")
+  expectNearMiss("missed-by-relist", replaced(external().led())).toContain("still has the job-tracking finalizer")
 })
 
 it("a quota that has replaced an equal one may wait for the resync only if the controller has listed again", () => {

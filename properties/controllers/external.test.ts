@@ -4,6 +4,7 @@ import { epoch_ms } from "#model/limits.ts"
 import { timeOf } from "#model/objects/time.ts"
 import { managedByController } from "#model/objects/volume-constants.ts"
 import { externalActor } from "#properties/framework/history/clients.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const labels = { app: "web" }
@@ -64,7 +65,7 @@ it("a dependent that is not orphaned is known only if its first list has been de
       .check("garbage-collector.finalizes-after-dependents")
   }
   expect(finalized(60_000, 91_000)).toBe("orphans-collected")
-  expect(finalized(60_000, 80_000)).toContain("still depends on it")
+  expectNearMiss("orphans-collected", finalized(60_000, 80_000)).toContain("still depends on it")
   expect(finalized(70_000, 91_000)).toContain("still depends on it")
 })
 
@@ -79,7 +80,7 @@ it("a stale budget is known only if the pod that changed last has left it, or ha
       .check("disruption.status-converges")
   expect(after(external(), "other")).toBe("budget-not-synced")
   expect(after(external().put(0, "poddisruptionbudgets", budget("other", 0)), "web")).toBe("budget-not-synced")
-  expect(after(external(), "web")).toContain("currentHealthy 1, expected 0")
+  expectNearMiss("budget-not-synced", after(external(), "web")).toContain("currentHealthy 1, expected 0")
   expect(after(new Outcomes(), "other")).toContain("currentHealthy 1, expected 0")
 })
 
@@ -94,7 +95,7 @@ it("a Job without pods is known only if it has replaced one whose pod may have b
       .put(at_ms, "jobs", job("new"))
       .check("job.converges")
   expect(replacedAt(1_001, external())).toBe("expectations-inherited")
-  expect(replacedAt(20_000, external())).toContain("0 active pods, and wants 1")
+  expectNearMiss("expectations-inherited", replacedAt(20_000, external())).toContain("0 active pods, and wants 1")
   expect(replacedAt(1_001, new Outcomes())).toContain("0 active pods, and wants 1")
 })
 
@@ -129,7 +130,7 @@ it("the dependent of a re-created owner is known to stay only if the delayed col
       .put(900_000, "leases", lease)
       .check("garbage-collector.converges")
   expect(replaced(held(external(), 0, "replicasets"))).toBe("recreated-owner-missed")
-  expect(replaced(held(external(), 0, "replicasets"), "pods")).toContain("web (gone)")
+  expectNearMiss("recreated-owner-missed", replaced(held(external(), 0, "replicasets"), "pods")).toContain("web (gone)")
   expect(replaced(external())).toContain("web (gone)")
 })
 
@@ -148,7 +149,9 @@ it("a missing taint is known only if requests may have failed at the Node's last
   }
   const id = "node-lifecycle.taints-match-conditions"
   expect(during("request.fail").check(id)).toBe("taint-not-retried")
-  expect(during("request.fail").put(300_000, "nodes", node).check(id)).toContain("should have")
+  expectNearMiss("taint-not-retried", during("request.fail").put(300_000, "nodes", node).check(id)).toContain(
+    "should have"
+  )
   expect(during("request.fail", { resource: "pods" }).check(id)).toContain("should have")
   expect(during("watch.hold").check(id)).toContain("should have")
 })
@@ -192,7 +195,7 @@ it("a new Node that is marked Unknown early is known only if it has replaced a n
       .write(65_000, "update", "nodes", node([{ type: "Ready", status: "Unknown" }]), externalActor)
       .check("node-lifecycle.writes-justified")
   expect(after("one")).toBe("node-health-inherited")
-  expect(after("other")).toContain("at least the grace period later")
+  expectNearMiss("node-health-inherited", after("other")).toContain("at least the grace period later")
 })
 
 it("a second attachment is known only if the outcome of the first was uncertain", () => {
@@ -223,7 +226,7 @@ it("a second attachment is known only if the outcome of the first was uncertain"
   const request = { type: "request.sent", verb: "create", resource: "volumeattachments", key: "default/a" }
   expect(after(external().event(0, externalActor, request, "1.0"), {})).toBe("failed-attach-ignored")
   expect(after(external(), {}, 1_000)).toBe("failed-attach-ignored")
-  expect(after(external(), {})).toContain("attached to a and b")
+  expectNearMiss("failed-attach-ignored", after(external(), {})).toContain("attached to a and b")
   expect(after(new Outcomes(), { attachError: {} })).toContain("attached to a and b")
 })
 
@@ -235,7 +238,9 @@ it("a Node may lack its attached volumes only if it lacks the kubelet's annotati
       .put(0, "volumeattachments", attachment)
       .check("attach-detach.volumes-attached-converges")
   expect(annotated(external(), {})).toBe("unmanaged-node")
-  expect(annotated(external(), { [managedByController]: "true" })).toContain("lists 0 volumes")
+  expectNearMiss("unmanaged-node", annotated(external(), { [managedByController]: "true" })).toContain(
+    "lists 0 volumes"
+  )
   expect(annotated(new Outcomes(), {})).toContain("lists 0 volumes")
 })
 
@@ -253,7 +258,7 @@ it("a new Service may lack a slice only if its first sync can have found the del
       .put(20_000, "services", service)
       .check("endpoint-slice.converges")
   expect(after(held(external(), 0, "endpointslices"))).toBe("slice-deletion-ignored")
-  expect(after(external())).toContain("has no EndpointSlice")
+  expectNearMiss("slice-deletion-ignored", after(external())).toContain("has no EndpointSlice")
 })
 
 it("a ReplicaSet may lack pods that would have no labels", () => {
@@ -310,7 +315,7 @@ it("a CronJob may fall behind only after its controller has found that a due Job
       .event(60_000, externalActor, { type: "request.answered", code }, "1.0")
       .check("cron-job.due-job-started")
   expect(answered(409)).toBe("existing-job-not-found")
-  expect(answered(201)).toContain("has started no Job")
+  expectNearMiss("existing-job-not-found", answered(201)).toContain("has started no Job")
 })
 
 it("a renewal within the second of the previous one does not delay a takeover", () => {
@@ -360,7 +365,7 @@ it.each([
       .put(0, resource, objectOf(kind, "web", { spec: { template }, status: { observedGeneration } }))
       .check(`${component}.generation-observed`, 3_600_000)
   expect(observing(3)).toBe("generation-inherited")
-  expect(observing(4)).toContain("observedGeneration 4")
+  expectNearMiss("generation-inherited", observing(4)).toContain("observedGeneration 4")
 })
 
 it("a volume may stay attached for a pod only if its claim outlived the pod's creation", () => {
@@ -386,7 +391,7 @@ it("a volume may stay attached for a pod only if its claim outlived the pod's cr
       .event(at_ms, "storage/array", { type: "volume.attached", node: "a" }, "disk")
       .check(`storage.${id}`, 3_600_000)
   expect(createdAt(10_000, "released-volume-deleted")).toBe("attached-for-pod")
-  expect(createdAt(20_000, "released-volume-deleted")).toContain("still Released")
+  expectNearMiss("attached-for-pod", createdAt(20_000, "released-volume-deleted")).toContain("still Released")
   expect(createdAt(10_000, "unused-volume-detached")).toBe("untested")
   expect(createdAt(20_000, "unused-volume-detached")).toContain("still attached")
 })
@@ -402,7 +407,7 @@ it("a missing pod is known only if its predecessor may have existed between two 
       .list(10_000, listed)
       .check("replica-set.converges")
   expect(after(held(external(), 0, "pods"), "pods")).toBe("expectations-not-retried")
-  expect(after(held(external(), 0, "pods"), "nodes")).toContain("0 active")
+  expectNearMiss("expectations-not-retried", after(held(external(), 0, "pods"), "nodes")).toContain("0 active")
   expect(after(held(external(), 0, "nodes"), "pods")).toContain("0 active")
 })
 

@@ -5,6 +5,7 @@ import { toBeDeletedTaint } from "#model/limits/controllers/node-group.ts"
 import { cleanupFinalizer, excludeLabel } from "#model/limits/controllers/service.ts"
 import { timeOf } from "#model/objects/time.ts"
 import { externalActor, noWatch } from "#properties/framework/history/clients.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { manager, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const successor = "controller-manager/1"
@@ -20,7 +21,7 @@ it("two Nodes may get one podCIDR only from a request that a former leader sent"
       .put(2_000, "nodes", node("one", "10.224.0.0/24"))
       .check("node-ipam.pod-cidrs-disjoint")
   expect(patchedBy(manager)).toBe("deposed-leader")
-  expect(patchedBy(successor)).toContain("10.224.0.0/24")
+  expectNearMiss("deposed-leader", patchedBy(successor)).toContain("10.224.0.0/24")
 })
 
 it("the expectations of a ReplicaSet that exists may be deleted only if it had a namesake", () => {
@@ -35,7 +36,7 @@ it("the expectations of a ReplicaSet that exists may be deleted only if it had a
   expect(forgotten(new Outcomes().put(0, "replicasets", set("old")).drop(1, "replicasets", set("old")))).toBe(
     "reused-name"
   )
-  expect(forgotten(new Outcomes())).toContain("which still exists")
+  expectNearMiss("reused-name", forgotten(new Outcomes())).toContain("which still exists")
 })
 
 it("two Nodes of a zone may be tainted at once only if one has just moved there", () => {
@@ -51,7 +52,7 @@ it("two Nodes of a zone may be tainted at once only if one has just moved there"
       .check("node-lifecycle.taint-rate-limited")
   }
   expect(movedAt(299_900)).toBe("write-in-flight")
-  expect(movedAt(1_000)).toContain("taint")
+  expectNearMiss("write-in-flight", movedAt(1_000)).toContain("taint")
 })
 
 describe("a second leader", () => {
@@ -64,11 +65,11 @@ describe("a second leader", () => {
 
   it("may begin while the first releases its Lease", () => {
     expect(elected(leading(1).event(29_000, manager, { type: "elector.gaveUp" }, lease))).toBe("releasing-lease")
-    expect(elected(leading(1))).toContain("expected one leader")
+    expectNearMiss("releasing-lease", elected(leading(1))).toContain("expected one leader")
   })
   it("may begin only if the first got a response that was late by seconds", () => {
     expect(elected(leading(4_000))).toBe("late-response")
-    expect(elected(leading(2_000))).toContain("expected one leader")
+    expectNearMiss("late-response", elected(leading(2_000))).toContain("expected one leader")
   })
 })
 
@@ -81,7 +82,7 @@ it("a deadline waits for a kubelet that has crashed, but only for a bounded time
       .event(1_000, "machine/one", { type: "process.crashed", process: "kubelet/one" })
       .check("kubelet.pressure-condition-cleared", wait_ms)
   expect(after(550_000)).toBe("unable-to-work")
-  expect(after(3_600_000)).toContain("MemoryPressure is True")
+  expectNearMiss("unable-to-work", after(3_600_000)).toContain("MemoryPressure is True")
 })
 
 it("a load balancer of Kubernetes' controller may keep a tainted Node only until the next change of the hosts", () => {
@@ -106,7 +107,9 @@ it("a load balancer of Kubernetes' controller may keep a tainted Node only until
   const relabelled = objectOf("Node", "one", {}, { labels: { [excludeLabel]: "false" } })
 
   expect(verdict(balancing(["one", "two"]))).toBe("hosts-unannounced")
-  expect(verdict(balancing(["one", "two"]).put(2_000, "nodes", relabelled))).toContain("has the hosts one,two")
+  expectNearMiss("hosts-unannounced", verdict(balancing(["one", "two"]).put(2_000, "nodes", relabelled))).toContain(
+    "has the hosts one,two"
+  )
   expect(verdict(balancing(["two"]))).toContain("has the hosts two")
 })
 
@@ -120,7 +123,7 @@ describe("a ReplicaSet in a cloud", () => {
     const expecting = (name) =>
       start().event(20_000, manager, { type: "expectations.set", creates: 1, deletes: 0 }, `replicaset:default/${name}`)
     expect(expecting("web").check(id, 900_000)).toBe("unsatisfied-expectations")
-    expect(expecting("web").check(id, 1_500_000)).toContain("has 0 of 1 pods")
+    expectNearMiss("unsatisfied-expectations", expecting("web").check(id, 1_500_000)).toContain("has 0 of 1 pods")
     expect(expecting("other").check(id, 900_000)).toContain("has 0 of 1 pods")
   })
   it("may have a pod that does not run only on a Node that is not Ready", () => {
@@ -150,7 +153,7 @@ it("a creation may stay expected only if its pod was terminating when the inform
       .event(20, manager, { type: "reflector.reported", resource: "pods", resourceVersion: 5 }, "pods")
       .check("replica-set.expectations-lowered-correctly")
   expect(observed({ deletionTimestamp: "2026-01-01T00:00:30Z" })).toBe("observation-uncertain")
-  expect(observed({ labels: { app: "web" } })).toContain("still waits")
+  expectNearMiss("observation-uncertain", observed({ labels: { app: "web" } })).toContain("still waits")
 })
 
 it("a Job may be deleted before its TTL only after the clocks have disagreed", () => {
@@ -165,7 +168,7 @@ it("a Job may be deleted before its TTL only after the clocks have disagreed", (
   }
   const withTtl = { ttlSecondsAfterFinished: 3_600 }
   expect(deletedAfter("machine.clockJumped", withTtl)).toBe("clock-skew")
-  expect(deletedAfter("machine.clockJumped", {})).toContain("no recent state")
+  expectNearMiss("clock-skew", deletedAfter("machine.clockJumped", {})).toContain("no recent state")
   expect(deletedAfter("machine.unitsStarted", withTtl)).toContain("no recent state")
 })
 

@@ -1,6 +1,7 @@
 /** What an external controller may do after a held watch. The same without that cause must fail. */
 import { expect, it } from "vitest"
 import { managedByController } from "#model/objects/volume-constants.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const labels = { app: "web" }
@@ -26,7 +27,7 @@ it("a deleted ephemeral PVC is known to stay away only after a new list", () => 
     return relisted(start.drop(21_000, claims, claim), claims).check("ephemeral-volume.converges")
   }
   expect(after(true)).toBe("ephemeral-claim-missed")
-  expect(after(false)).toContain("web-data")
+  expectNearMiss("ephemeral-claim-missed", after(false)).toContain("web-data")
 })
 
 it("a Node's namesake is known to lack its volumes only after a new list", () => {
@@ -43,7 +44,7 @@ it("a Node's namesake is known to lack its volumes only after a new list", () =>
     return relisted(start, "nodes").check("attach-detach.volumes-attached-converges")
   }
   expect(after(held("nodes"))).toBe("attachment-not-listed")
-  expect(after(external())).toContain("volumesAttached")
+  expectNearMiss("attachment-not-listed", after(external())).toContain("volumesAttached")
 })
 
 it("a PDB may keep an old size after a pod's change only if the new size was held back", () => {
@@ -102,7 +103,7 @@ it("a PDB's failed sync may be reported again only for a change of a pod", () =>
     return outcomes.check("cluster.no-redundant-writes")
   }
   expect(after("SyncFailed", true)).toBe("failed-budget-sync")
-  expect(after("SyncFailed", false)).toContain("without changing it")
+  expectNearMiss("failed-budget-sync", after("SyncFailed", false)).toContain("without changing it")
   expect(after("InsufficientPods", true)).toContain("without changing it")
 })
 
@@ -186,7 +187,8 @@ it("a slice blocks its Service only while it is terminating", () => {
   )
   const withSlice = () => external().put(0, "services", service).put(0, "endpointslices", slice)
   expect(withSlice().check("endpoint-slice.converges")).toBe("terminating-slice-awaited")
-  expect(withSlice().drop(90_000, "endpointslices", slice).check("endpoint-slice.converges")).toContain(
-    "no EndpointSlice"
-  )
+  expectNearMiss(
+    "terminating-slice-awaited",
+    withSlice().drop(90_000, "endpointslices", slice).check("endpoint-slice.converges")
+  ).toContain("no EndpointSlice")
 })

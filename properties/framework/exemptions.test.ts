@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest"
 import { epoch_ms } from "#model/limits.ts"
 import { timeOf } from "#model/objects/time.ts"
 import { Coverage } from "#properties/framework/history/coverage.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { manager, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const recording = () => new Outcomes({ isRecording: true })
@@ -31,18 +32,18 @@ describe("a write that no recorded state allows", () => {
 
   it("is exempt only just after the recording has begun", () => {
     expect(markedAt(start(), 61_000)).toBe("recording-began")
-    expect(markedAt(start(), 300_000)).toContain(violation)
+    expectNearMiss("recording-began", markedAt(start(), 300_000)).toContain(violation)
   })
   it("is exempt only just after another leader has taken over", () => {
     const takenOver = (at_ms) => start().put(60_000, "leases", lease("a_1")).put(at_ms, "leases", lease("b_1"))
     expect(markedAt(takenOver(299_000), 300_000)).toBe("leader-change")
-    expect(markedAt(takenOver(100_000), 300_000)).toContain(violation)
+    expectNearMiss("leader-change", markedAt(takenOver(100_000), 300_000)).toContain(violation)
   })
   it("is exempt only if etcd got it long before the commit", () => {
     const put = { type: "kv.invoked", kind: "put", key: "/registry/pods/default/web", expected: 7 }
     const sentAt = (at_ms) => start().event(at_ms, "api-server/0", put)
     expect(markedAt(sentAt(100_000), 300_000)).toBe("slow-commit")
-    expect(markedAt(sentAt(299_900), 300_000)).toContain(violation)
+    expectNearMiss("slow-commit", markedAt(sentAt(299_900), 300_000)).toContain(violation)
   })
   it("is exempt only just after a long pause of the controller manager", () => {
     const pausedUntil = (at_ms) =>
@@ -51,7 +52,7 @@ describe("a write that no recorded state allows", () => {
         .event(70_000, "machine/cp-0", { type: "process.paused", process: manager })
         .event(at_ms, "machine/cp-0", { type: "process.resumed", process: manager })
     expect(markedAt(pausedUntil(299_900), 300_000)).toBe("informer-outage")
-    expect(markedAt(pausedUntil(100_000), 300_000)).toContain(violation)
+    expectNearMiss("informer-outage", markedAt(pausedUntil(100_000), 300_000)).toContain(violation)
   })
 })
 
@@ -59,7 +60,7 @@ it("a Lease may be taken over early only if its last renewal came before the tra
   const takenOver = (outcomes) =>
     outcomes.put(1_000, "leases", lease("b_1")).check("leader-election.takeover-needs-expiry")
   expect(takenOver(recording().seen(0, "leases", lease("a_1")))).toBe("changed-before-trace")
-  expect(takenOver(recording().put(0, "leases", lease("a_1")))).toContain("a_1")
+  expectNearMiss("changed-before-trace", takenOver(recording().put(0, "leases", lease("a_1")))).toContain("a_1")
 })
 
 it("a terminating pod may stay at the end of a recording only if its node is not Ready", () => {
@@ -71,7 +72,7 @@ it("a terminating pod may stay at the end of a recording only if its node is not
       .put(0, "pods", pod)
       .checkUntilEnd("kubelet.terminating-pod-removed", 3_600_000)
   expect(onNode("Unknown")).toBe("node-down-at-end")
-  expect(onNode("True")).toContain("expected it to be removed")
+  expectNearMiss("node-down-at-end", onNode("True")).toContain("expected it to be removed")
 })
 
 it("a kubelet owes no removal of a pod without a Node only if it has never existed", () => {
@@ -99,7 +100,7 @@ describe("a ReplicaSet without its pod", () => {
 
   it("is exempt only if the recording ends at once", () => {
     expect(after(100)).toBe("recording-ended")
-    expect(after(3_600_000)).toContain("ReplicaSet default/web")
+    expectNearMiss("recording-ended", after(3_600_000)).toContain("ReplicaSet default/web")
   })
 })
 
@@ -109,7 +110,9 @@ it("a pod may stay Pending on an unknown Node only if the input does not cover t
   const check = (outcomes, resources) =>
     outcomes.put(0, "pods", pod).checkUntilEnd("scheduler.scheduled-pod-runs", 3_600_000, new Coverage({ resources }))
   expect(check(recording(), ["pods"])).toBe("obstacle-unknown")
-  expect(check(recording().put(0, "nodes", ready), ["pods", "nodes"])).toContain("Pod default/web")
+  expectNearMiss("obstacle-unknown", check(recording().put(0, "nodes", ready), ["pods", "nodes"])).toContain(
+    "Pod default/web"
+  )
 })
 
 it("a budget's status may stay unwritten only if the input does not cover the owners of its pods", () => {
@@ -151,7 +154,7 @@ it("a failed sync without a failed write is exempt only if its plan has other ac
       .event(0, manager, { type: "sync.ended", outcome: "failed" }, "queue:default/web")
       .check("controller.sync-failure-justified")
   expect(failedWith(true)).toBe("read-may-have-failed")
-  expect(failedWith(false)).toContain(manager)
+  expectNearMiss("read-may-have-failed", failedWith(false)).toContain(manager)
 })
 
 it("a creation in a missing namespace is exempt only soon after a fault of the servers", () => {
@@ -204,5 +207,5 @@ it("a status that a user has overwritten exempts its object", () => {
       .writtenBy(writer)
       .check("deployment.converges")
   expect(writtenBy("external/kubectl")).toBe("foreign-write")
-  expect(writtenBy("kube-controller-manager")).toContain("Deployment default/web")
+  expectNearMiss("foreign-write", writtenBy("kube-controller-manager")).toContain("Deployment default/web")
 })

@@ -2,6 +2,7 @@ import { expect, it } from "vitest"
 import { History } from "#properties/framework/history.ts"
 import { autoscalerMessageFlaps } from "#properties/known-defects/autoscaler-message-flaps.ts"
 import { Commits, lined } from "#properties/testing/history.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 const explains = (...statuses) => {
   const commits = new Commits()
@@ -19,9 +20,9 @@ const saying = (message, reason = "FailedGetResourceMetric") => ({
   conditions: [{ type: "ScalingActive", status: "False", reason, message }]
 })
 
-it("a near miss of autoscaler-message-flaps: another field or another condition's message changes", () => {
+it("the cause is absent if another field or another condition's message changes", () => {
   expect(explains(saying("a"), saying("b"))).toBe(true)
-  expect(explains(saying("a"), { ...saying("b"), desiredReplicas: 5 })).toBe(false)
+  expectNearMiss("autoscaler-message-flaps", explains(saying("a"), { ...saying("b"), desiredReplicas: 5 })).toBe(false)
   expect(explains(saying("a", "ScalingDisabled"), saying("b", "ScalingDisabled"))).toBe(false)
   expect(explains(saying("a"), saying("a"))).toBe(false)
 })

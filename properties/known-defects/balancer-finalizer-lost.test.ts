@@ -3,6 +3,7 @@ import { cleanupFinalizer } from "#model/limits/controllers/service.ts"
 import { History } from "#properties/framework/history.ts"
 import { balancerFinalizerLost } from "#properties/known-defects/balancer-finalizer-lost.ts"
 import { Commits, lined } from "#properties/testing/history.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 const service = (type, ...finalizers) => ({
   kind: "Service",
@@ -29,5 +30,8 @@ it("explains a remaining load balancer only if its Service lost the finalizer as
   expect(explains(lost)).toBe(true)
   expect([explains(lost, { isDeleted: false }), explains(lost, { replaced: "scheduler" })]).toEqual([false, false])
   expect([explains([held]), explains([service("LoadBalancer")])]).toEqual([false, false])
-  expect([explains([held, service("ClusterIP")]), explains([...lost, held])]).toEqual([false, false])
+  expectNearMiss("balancer-finalizer-lost", [
+    explains([held, service("ClusterIP")]),
+    explains([...lost, held])
+  ]).toEqual([false, false])
 })

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest"
 import { Monitors } from "#properties/harness/engine/check/monitors.ts"
 import { properties } from "#properties/pod.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 const key = "/registry/pods/shop/web"
 const version = (revision: number, spec: object, metadata: object = {}) => ({
@@ -34,5 +35,7 @@ const violations = (...race: Array<object>) => {
 
 it("a removal without a grace period is the defect only if the deletion was sent before the binding", () => {
   expect(violations(deletion, binding)).toEqual([])
-  expect(violations(binding, deletion)).toEqual(["pod.immediate-removal-justified"])
+  expectNearMiss("binding-overtakes-deletion", violations(binding, deletion)).toEqual([
+    "pod.immediate-removal-justified"
+  ])
 })

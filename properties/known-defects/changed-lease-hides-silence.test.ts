@@ -3,6 +3,7 @@ import { History } from "#properties/framework/history.ts"
 import { canOccur } from "#properties/framework/property/known-defect.ts"
 import { changedLeaseHidesSilence as defect } from "#properties/known-defects/changed-lease-hides-silence.ts"
 import { Commits, lined } from "#properties/testing/history.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 const explains = (...renewals_s) => {
   const commits = new Commits()
@@ -19,7 +20,11 @@ const explains = (...renewals_s) => {
 
 it("only a last change of the Lease that is no renewal hides the silence", () => {
   expect([explains(10, 10), explains(20, 10)]).toEqual([true, true])
-  expect([explains(10), explains(10, 20), explains(10, 10, 20)]).toEqual([false, false, false])
+  expectNearMiss("changed-lease-hides-silence", [explains(10), explains(10, 20), explains(10, 10, 20)]).toEqual([
+    false,
+    false,
+    false
+  ])
 })
 
 it("a controller of an earlier release gets no exemption", () => {

@@ -7,6 +7,7 @@ import { deletedClaimNotReplaced } from "#properties/known-defects/deleted-claim
 import { finishedPodReservedAgain } from "#properties/known-defects/finished-pod-reserved-again.ts"
 import { replacedPodKeepsClaim } from "#properties/known-defects/replaced-pod-keeps-claim.ts"
 import { Commits, lined } from "#properties/testing/history.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const resourceClaims = [{ name: "gpu", resourceClaimName: "gpu" }]
@@ -28,7 +29,7 @@ it("the names of a pod's claims flap only if one has replaced another", () => {
         commits.put(0, "pods", podWith({ resourceClaimStatuses: own.map((name) => ({ name })) }))
       )
     )
-  expect([after("b"), after("a", "b"), after()]).toEqual([true, false, false])
+  expectNearMiss("claim-statuses-flap", [after("b"), after("a", "b"), after()]).toEqual([true, false, false])
 })
 
 it("a missing claim is known only if the pod's own claim was deleted", () => {
@@ -38,7 +39,7 @@ it("a missing claim is known only if the pod's own claim was deleted", () => {
       commits.put(0, "resourceclaims", claimWith({}, ownedBy("Pod", owner))),
       commits.drop(1, "resourceclaims", claimWith({}, ownedBy("Pod", owner)))
     ])
-  expect([deleted("web"), deleted("other")]).toEqual([true, false])
+  expectNearMiss("deleted-claim-not-replaced", [deleted("web"), deleted("other")]).toEqual([true, false])
 })
 
 it("a needless reservation is known only if the claim's pod has finished", () => {
@@ -47,7 +48,7 @@ it("a needless reservation is known only if the claim's pod has finished", () =>
       commits.put(0, "pods", podWith({ phase })),
       commits.put(1, "resourceclaims", claimWith({ reservedFor }))
     ])
-  expect([inPhase("Succeeded"), inPhase("Running")]).toEqual([true, false])
+  expectNearMiss("finished-pod-reserved-again", [inPhase("Succeeded"), inPhase("Running")]).toEqual([true, false])
 })
 
 it("a claim that stays reserved is not known if no fault can have hidden the deletion of its pod", () => {
@@ -77,7 +78,8 @@ describe("a bound pod that does not start", () => {
 
   it("is exempt only if its claim is not reserved, or its device is gone", () => {
     expect(pending({ allocation }, "d0")).toBe("claim-not-reserved")
+    expectNearMiss("claim-not-reserved", pending({ allocation, reservedFor }, "d0")).toContain("Pod default/web")
     expect(pending({ allocation, reservedFor }, "d1")).toBe("device-gone")
-    expect(pending({ allocation, reservedFor }, "d0")).toContain("Pod default/web")
+    expectNearMiss("device-gone", pending({ allocation, reservedFor }, "d0")).toContain("Pod default/web")
   })
 })

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const labels = { app: "web" }
@@ -24,7 +25,7 @@ it("missing pods are known if a namesake was deleted between an adoption and a c
 })
 
 it("missing pods are a violation if the namesake's sync had set its expectations before the deletion", () => {
-  expect(outcome(59_980, 59_990)).toContain("ReplicaSet default/web")
+  expectNearMiss("expectations-set-late", outcome(59_980, 59_990)).toContain("ReplicaSet default/web")
 })
 
 it("missing pods are a violation if the namesake's sync awaited no response during the deletion", () => {

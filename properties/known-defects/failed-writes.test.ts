@@ -6,6 +6,7 @@ import { evictionAbandoned } from "#properties/known-defects/eviction-abandoned.
 import { oldJobKept } from "#properties/known-defects/old-job-kept.ts"
 import { undeletedPodNotReady } from "#properties/known-defects/undeleted-pod-not-ready.ts"
 import { Commits, lined } from "#properties/testing/history.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 const pod = (status) => ({
   kind: "Pod",
@@ -36,7 +37,7 @@ const explains = (defect, { codes, key = "default/web", podReady = "True", ready
 it("an eviction counts as abandoned only after five failures for that pod", () => {
   const five = [500, 500, 500, 500, 500]
   expect(explains(evictionAbandoned, { codes: five })).toBe(true)
-  expect(explains(evictionAbandoned, { codes: five.slice(1) })).toBe(false)
+  expectNearMiss("eviction-abandoned", explains(evictionAbandoned, { codes: five.slice(1) })).toBe(false)
   expect(explains(evictionAbandoned, { codes: five, key: "default/other" })).toBe(false)
 })
 
@@ -44,7 +45,7 @@ it("a low count of ready pods is explained only by the failed deletion of a read
   expect(explains(undeletedPodNotReady, { codes: [500] })).toBe(true)
   expect(explains(undeletedPodNotReady, { codes: ["lost"] })).toBe(true)
   expect(explains(undeletedPodNotReady, { codes: ["lost"], key: "default/other" })).toBe(false)
-  expect(explains(undeletedPodNotReady, { codes: [200] })).toBe(false)
+  expectNearMiss("undeleted-pod-not-ready", explains(undeletedPodNotReady, { codes: [200] })).toBe(false)
   expect(explains(undeletedPodNotReady, { codes: [500], podReady: "False" })).toBe(false)
   expect(explains(undeletedPodNotReady, { codes: [500], ready: 3 })).toBe(false)
 })
@@ -72,5 +73,9 @@ it("an old Job may stay only after its deletion has failed, and until its CronJo
     history.asOf(lines.at(-1))
     return oldJobKept.cause({ id: oldJobKept.breaks[0], objects: [{ uid: "c" }] }, history)
   }
-  expect([mayStay(500, false), mayStay(409, false), mayStay(500, true)]).toEqual([true, false, false])
+  expectNearMiss("old-job-kept", [mayStay(500, false), mayStay(409, false), mayStay(500, true)]).toEqual([
+    true,
+    false,
+    false
+  ])
 })

@@ -5,6 +5,7 @@ import { inputOfFile } from "#properties/harness/dev/differential/play-defect.ts
 import { scriptChecks } from "#properties/harness/engine/mode/script-checks.ts"
 import { Run } from "#properties/harness/engine/run.ts"
 import { knownDefects } from "#properties/known-defects.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const played = (name, kubernetes, options) => {
@@ -32,7 +33,7 @@ it("an update with OnDelete that never completes", () => {
   }
   expect(verdict("1.36")).toEqual(["on-delete-never-completes"])
   expect(verdict("1.37")).toEqual([])
-  expect(verdict("1.37", { statefulSet: { release: "1.36" } })).toBe(id)
+  expectNearMiss("on-delete-never-completes", verdict("1.37", { statefulSet: { release: "1.36" } })).toBe(id)
 })
 
 it("a BestEffort pod whose container has a request", () => {
@@ -42,7 +43,7 @@ it("a BestEffort pod whose container has a request", () => {
       .put(0, "pods", objectOf("Pod", "web", { spec: { containers, resources }, status: { qosClass } }))
       .check("pod.best-effort-only-without-requests")
   expect(verdict("1.36", {})).toBe("empty-resources-best-effort")
-  expect(verdict("1.36", undefined)).toContain("is BestEffort")
+  expectNearMiss("empty-resources-best-effort", verdict("1.36", undefined)).toContain("is BestEffort")
   expect(verdict("1.37", { requests: {} })).toContain("is BestEffort")
   expect(verdict("1.37", {}, "Burstable")).toBe("held")
 })
@@ -58,7 +59,7 @@ it("an allocation that repeats a configuration", () => {
       .check("scheduler.configuration-copied-once")
   }
   expect(verdict("1.36", 2)).toBe("configuration-repeated")
-  expect(verdict("1.36", 3)).toContain("3 copies")
+  expectNearMiss("configuration-repeated", verdict("1.36", 3)).toContain("3 copies")
   expect(verdict("1.37", 2)).toContain("2 copies")
   expect(verdict("1.37", 1)).toBe("held")
 })

@@ -3,6 +3,7 @@ import { History } from "#properties/framework/history.ts"
 import { refOf } from "#properties/framework/object-ref.ts"
 import { foreignClaimStopsScheduling } from "#properties/known-defects/foreign-claim-stops-scheduling.ts"
 import { Commits, lined } from "#properties/testing/history.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf } from "#properties/testing/outcomes.ts"
 
 const hasCause = ({ allocatable = { count: 2 }, owner = "other", reason = "SchedulerError" }) => {
@@ -27,7 +28,7 @@ const hasCause = ({ allocatable = { count: 2 }, owner = "other", reason = "Sched
 
 it("a waiting pod is known only after an error, beside a foreign PVC on a node with a limit", () => {
   expect(hasCause({})).toBe(true)
-  expect(hasCause({ owner: "first" })).toBe(false)
+  expectNearMiss("foreign-claim-stops-scheduling", hasCause({ owner: "first" })).toBe(false)
   expect(hasCause({ reason: "Unschedulable" })).toBe(false)
   expect(hasCause({ allocatable: {} })).toBe(false)
 })

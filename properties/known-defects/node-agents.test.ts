@@ -13,6 +13,7 @@ import { terminalPhaseReverted } from "#properties/known-defects/terminal-phase-
 import { volumeStaysInUse } from "#properties/known-defects/volume-stays-in-use.ts"
 import { Commits, lined, podOf } from "#properties/testing/history.ts"
 import { kubeletStarts, manifestOf, ofKubelet, ofRuntime } from "#properties/testing/kubelet-history.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf } from "#properties/testing/outcomes.ts"
 
 /** Asks the defect about a finding at the last event. */
@@ -29,7 +30,7 @@ it("a volume is unmounted early by a known defect only if its pod is gone and wa
   const unmounted = ofKubelet("volume.unmounted", "v", { node: "n", podUid: "p", volume: "data" })
   const after = (...given) => explains(orphanUnmounted, "kubelet", [...given, unmounted])
   expect(after()).toBe(true)
-  expect(after(admitted("p"))).toBe(false)
+  expectNearMiss("orphan-unmounted", after(admitted("p"))).toBe(false)
   expect(after(new Commits().put(0, "pods", podOf("web", "p")))).toBe(false)
 })
 
@@ -40,7 +41,11 @@ it("a node lacks rules by a known defect only if the one sync of a real kube-pro
   const finding = { objects: [{ kind: "Node", name: "n" }] }
   const after = (...given) => explains(firstSyncNotRetried, "kube-proxy", given, finding)
   expect([after(failed), after(failed, synced, restarted, failed)]).toEqual([true, true])
-  expect([after(restarted), after(synced, failed), after(failed, failed)]).toEqual([false, false, false])
+  expectNearMiss("first-sync-not-retried", [after(restarted), after(synced, failed), after(failed, failed)]).toEqual([
+    false,
+    false,
+    false
+  ])
   expect(explains(firstSyncNotRetried, "kubelet", [failed], finding)).toBe(false)
 })
 
@@ -50,14 +55,16 @@ it("a volume stays in use by a known defect only for a finished pod that never r
   const created = ofRuntime("container.created", "c", { podUid: "p", name: "main", sandbox: "s" })
   const after = (...given) => explains(volumeStaysInUse, "kubelet", given, { objects: [{ kind: "Node", name: "n" }] })
   expect(after(pod("Failed", { volumes }))).toBe(true)
-  expect([after(pod("Failed", {})), after(pod("Failed", { volumes }), created)]).toEqual([false, false])
+  expectNearMiss("volume-stays-in-use", [after(pod("Failed", {})), after(pod("Failed", { volumes }), created)]).toEqual(
+    [false, false]
+  )
 })
 
 it("a static pod starts early by a known defect only if its predecessor was never admitted", () => {
   const started = (podUid) =>
     ofRuntime("container.started", `c-${podUid}`, { namespace: "kube-system", pod: "agent-n", podUid, name: "main" })
   const after = (...given) => explains(orphanedPredecessor, "kubelet", [...given, started("old"), started("new")])
-  expect([after(), after(admitted("old"))]).toEqual([true, false])
+  expectNearMiss("orphaned-predecessor", [after(), after(admitted("old"))]).toEqual([true, false])
 })
 
 it("a mirror pod stays by a known defect only if its static pod has no syncs", () => {
@@ -66,7 +73,11 @@ it("a mirror pod stays by a known defect only if its static pod has no syncs", (
   const mirror = new Commits().put(0, "pods", podOf("agent-n", "m", { nodeName: "n" }, {}, { annotations }))
   const after = (...given) =>
     explains(mirrorOfRejectedPod, "kubelet", [...written, mirror, ...given], { objects: [{ uid: "m" }] })
-  expect([after(refused("OutOfcpu")), after(started), after()]).toEqual([true, false, false])
+  expectNearMiss("mirror-of-rejected-pod", [after(refused("OutOfcpu")), after(started), after()]).toEqual([
+    true,
+    false,
+    false
+  ])
 })
 
 it("Succeeded follows Failed by a known defect only for a pod that the kubelet ends, with that reason", () => {
@@ -77,7 +88,11 @@ it("Succeeded follows Failed by a known defect only for a pod that the kubelet e
     const phases = [put({ phase: "Failed", reason }), put({ phase: "Succeeded" })]
     return explains(failedThenSucceeded, "kubelet", [admitted("p"), ...given, ...phases])
   }
-  expect([after("Terminated", shutdown), after("Terminated"), after(undefined, shutdown)]).toEqual([true, false, false])
+  expectNearMiss("failed-then-succeeded", [
+    after("Terminated", shutdown),
+    after("Terminated"),
+    after(undefined, shutdown)
+  ]).toEqual([true, false, false])
 })
 
 it("a status reports an earlier instance by a known defect only if a finished pod lost the later one first", () => {
@@ -92,11 +107,11 @@ it("a status reports an earlier instance by a known defect only if a finished po
     return explains(earlierInstanceReported, "kubelet", given)
   }
   expect([after("Failed", "second"), after("Failed", "second", "first")]).toEqual([true, true])
-  expect([after("Failed"), after("Failed", "first", "second"), after("Running", "second")]).toEqual([
-    false,
-    false,
-    false
-  ])
+  expectNearMiss("earlier-instance-reported", [
+    after("Failed"),
+    after("Failed", "first", "second"),
+    after("Running", "second")
+  ]).toEqual([false, false, false])
 })
 
 it("Running follows Failed by a known defect only if the pod garbage collector has marked the pod", () => {
@@ -107,7 +122,10 @@ it("Running follows Failed by a known defect only if the pod garbage collector h
     const given = [admitted("p"), put({ phase: "Running" }), put(marked), put({ phase: "Running" })]
     return explains(terminalPhaseReverted, "kubelet", given)
   }
-  expect([after("DeletionByPodGC"), after("TerminationByKubelet")]).toEqual([true, false])
+  expectNearMiss("terminal-phase-reverted", [after("DeletionByPodGC"), after("TerminationByKubelet")]).toEqual([
+    true,
+    false
+  ])
 })
 
 it("a container is ready early by a known defect only if it started just before the kubelet", () => {
@@ -120,7 +138,7 @@ it("a container is ready early by a known defect only if it started just before 
     return explains(readinessProbeSkipped, "kubelet", [...given, ready], { objects: [{ uid: "p" }] })
   }
   expect(after(...run, kubeletStarts(5_000))).toBe(true)
-  expect(after(...run, kubeletStarts(15_000))).toBe(false)
+  expectNearMiss("readiness-probe-skipped", after(...run, kubeletStarts(15_000))).toBe(false)
   expect(after(kubeletStarts(), ...run)).toBe(false)
 })
 
@@ -161,7 +179,7 @@ describe("a slice that has left the Service web", () => {
 
   it("explains a wrong table only if web's rule has its address, and the other rules are right", () => {
     expect(after(synced(to("10.0.0.1"), reject), { objects })).toBe(true)
-    expect(after(synced(to("10.0.0.2"), reject), { objects })).toBe(false)
+    expectNearMiss("moved-slice-proxied", after(synced(to("10.0.0.2"), reject), { objects })).toBe(false)
     expect(after(synced(to("10.0.0.1"), to("10.0.0.2")), { objects })).toBe(false)
   })
 

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 /** The verdict on a controller that repeats a StatefulSet's status at once after each such response. */
@@ -17,6 +18,6 @@ const repeated = (updateStrategy, code) => {
 
 it("a StatefulSet's hot loop is known only without rollingUpdate, and after its status was invalid", () => {
   expect(repeated({ type: "RollingUpdate" }, 422)).toBe("old-pod-recreated")
-  expect(repeated({ type: "RollingUpdate" }, 500)).toContain("more than 60 times a minute")
+  expectNearMiss("old-pod-recreated", repeated({ type: "RollingUpdate" }, 500)).toContain("more than 60 times a minute")
   expect(repeated({ type: "RollingUpdate", rollingUpdate: {} }, 422)).toContain("more than 60 times a minute")
 })

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const zone = "topology.kubernetes.io/zone"
@@ -20,7 +21,7 @@ it("endless writes are known only while a pending pod that avoids a zone keeps c
   const moving = ["a", "b", "a", "b"]
   const violation = "pod default/urgent was updated"
   expect(nominatedTo(moving, zone)).toBe("preemption-never-ends")
-  expect(nominatedTo(["a", "b", "a", "a"], zone)).toContain(violation)
+  expectNearMiss("preemption-never-ends", nominatedTo(["a", "b", "a", "a"], zone)).toContain(violation)
   expect(nominatedTo(moving, "kubernetes.io/hostname")).toContain(violation)
   expect(nominatedTo(moving, zone, { nodeName: "b" })).toContain(violation)
 })

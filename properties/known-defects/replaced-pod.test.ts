@@ -1,5 +1,6 @@
 import { expect, it } from "vitest"
 import { noWatch } from "#properties/framework/history/clients.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const pod = (uid, spec) =>
@@ -29,7 +30,7 @@ it("a scheduler's exit is known only just after it has listed the namesake of a 
   const exitsAt = (at_ms, outcomes) =>
     outcomes.event(at_ms, "world", { type: "operator.violated", id, message: "exited" }).check(id)
   expect(exitsAt(4_000, replaced(gated, foreign).list(4_000, "pods"))).toBe("replaced-pod-missed")
-  expect(exitsAt(9_000, replaced(gated, foreign).list(4_000, "pods"))).toBe("exited")
+  expectNearMiss("replaced-pod-missed", exitsAt(9_000, replaced(gated, foreign).list(4_000, "pods"))).toBe("exited")
   expect(exitsAt(4_000, replaced({}, foreign).list(4_000, "pods"))).toBe("exited")
   expect(exitsAt(4_000, replaced(gated, foreign))).toBe("exited")
 })
@@ -54,6 +55,6 @@ it("unused capacity is known only if the running scheduler may have missed both 
       .event(22_000, "world", { type: "fault.ended", fault })
       .list(23_000, "pods")
   expect(boundAt(20_000).check(id)).toBe("assumed-pod-leaked")
-  expect(boundAt(1_000).check(id)).toContain("has no node")
+  expectNearMiss("assumed-pod-leaked", boundAt(1_000).check(id)).toContain("has no node")
   expect(boundAt(20_000).event(24_000, "world", { type: "operator.started" }).check(id)).toContain("has no node")
 })

@@ -4,6 +4,7 @@ import { History } from "#properties/framework/history.ts"
 import { deviceCountsOverflow } from "#properties/known-defects/device-counts-overflow.ts"
 import { preemptorNotWoken } from "#properties/known-defects/preemptor-not-woken.ts"
 import { Commits, lined, podOf } from "#properties/testing/history.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 const explains = (defect, lines) => {
   const history = new History()
@@ -20,10 +21,10 @@ const withCounts = (counts, spec = {}) => {
   return explains(deviceCountsOverflow, [commits.put(0, "resourceclaims", claim), commits.put(0, "pods", pod)])
 }
 
-it("a near miss of device-counts-overflow: the sum fits 64 bits, or the pod has its node", () => {
+it("the counts do not overflow if the sum fits 64 bits, or the pod has its node", () => {
   expect(withCounts([2 ** 62, 2 ** 62])).toBe(true)
   expect(withCounts([integerValue(2n ** 63n - 1n), 2 ** 20])).toBe(true)
-  expect(withCounts([2 ** 62, 2 ** 61])).toBe(false)
+  expectNearMiss("device-counts-overflow", withCounts([2 ** 62, 2 ** 61])).toBe(false)
   expect(withCounts([2 ** 62, 2 ** 62], { nodeName: "a" })).toBe(false)
 })
 
@@ -44,9 +45,9 @@ const afterRemovalOf = (...victims) => {
   return explains(preemptorNotWoken, lines)
 }
 
-it("a near miss of preemptor-not-woken: the scheduler has marked every victim, or there is only one", () => {
+it("the preemptor must be woken if the scheduler has marked every victim, or there is only one", () => {
   expect(afterRemovalOf([marked, 100_010], [{}, 100_005])).toBe(true)
-  expect(afterRemovalOf([marked, 100_010], [marked, 100_005])).toBe(false)
+  expectNearMiss("preemptor-not-woken", afterRemovalOf([marked, 100_010], [marked, 100_005])).toBe(false)
   expect(afterRemovalOf([marked, 100_010], [{}, 10_000])).toBe(false)
   expect(afterRemovalOf([{}, 100_005])).toBe(false)
 })

@@ -5,6 +5,7 @@ import { Monitors } from "#properties/harness/engine/check/monitors.ts"
 import { create, held, named, patch, remove, strategic } from "#properties/harness/engine/generators/sessions/steps.ts"
 import { podOf, runOf } from "#properties/testing/kubelet-run.ts"
 import { claimSpec, removeByForce } from "#properties/harness/engine/suite/objects.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 const violates = (id, lines) => {
   const monitors = new Monitors(properties.filter((property) => property.id === id))
@@ -84,13 +85,18 @@ it("a mirror pod leaves its terminal phase after a reboot, and no other pod may"
   const phases = events("object.updated", "pods").map(({ event }) => event.object.status.phase)
   expect([phases.includes("Succeeded"), phases.at(-1)]).toEqual([true, "Running"])
   expect(events("object.created", "pods")).toHaveLength(1)
-  expect(violates("pod.phase-monotonic", replaced(events.lines, "config.mirror", "other"))).toBe(true)
+  expectNearMiss("kept-mirror", violates("pod.phase-monotonic", replaced(events.lines, "config.mirror", "other"))).toBe(
+    true
+  )
 })
 
 it("only a mirror pod is deleted by its name", () => {
   const removal = { at_ms: 20_000, type: "manifest.remove", name: "agent", node: "worker-1" }
   const { lines } = runOf({}, 40_000, [], [manifest(5_000, withMain()), removal])
-  expect(violates("pod.kubelet-deletes-by-uid", replaced(lines, "config.mirror", "other"))).toBe(true)
+  expectNearMiss(
+    "orphaned-mirror",
+    violates("pod.kubelet-deletes-by-uid", replaced(lines, "config.mirror", "other"))
+  ).toBe(true)
 })
 
 it("an init container is purged for a new sandbox, and only then may its count begin again", () => {
@@ -240,7 +246,7 @@ it("a mirror pod's restart count falls only after its manifest has changed", () 
   const second = manifest(40_000, withMain({ args: ["--port=9000"] }))
   const { lines } = runOf({}, 70_000, [kill, refusal], [manifest(5_000, withMain()), second])
   const unchanged = lines.filter(({ event }) => event.operation?.at_ms !== second.at_ms)
-  expect(violates("kubelet.restart-count-monotonic", unchanged)).toBe(true)
+  expectNearMiss("static-pod-started-over", violates("kubelet.restart-count-monotonic", unchanged)).toBe(true)
 })
 
 it("a config error may have another cause, but must not name an object that the pod does not use", () => {
@@ -257,7 +263,7 @@ it("a container is killed without a stop request only if the runtime was down du
     const unrequested = without(without(lines, "container.stopping"), "container.killed")
     return violates("container-runtime.sigkill-after-grace-period", unrequested)
   }
-  expect([afterCrashAt(61_000), afterCrashAt(30_000)]).toEqual([false, true])
+  expectNearMiss("failed-stop", [afterCrashAt(61_000), afterCrashAt(30_000)]).toEqual([false, true])
 })
 
 it("a pod waits for a preemption only until the victim has stopped", () => {
@@ -288,7 +294,7 @@ it("a restart waits for the sync after its back-off, and no longer", () => {
       "kubelet.container-started-promptly",
       delayed(events.lines, events("container.created")[2], delay_ms, afterExit)
     )
-  expect([isLate(3_000), isLate(30_000)]).toEqual([false, true])
+  expectNearMiss("crash-loop-back-off", [isLate(3_000), isLate(30_000)]).toEqual([false, true])
 })
 
 it("that sync is counted from the end of a postStart hook that outlasts its container", () => {
@@ -357,7 +363,7 @@ it("a pod that is admitted long after its volume's attachment waits for the Node
   const took_ms = mounted.at_ms - events("podWorker.started")[0].at_ms
   const isLate = (after_ms) =>
     violates("kubelet.volumes-mounted-promptly", delayed(events.lines, mounted, after_ms - took_ms))
-  expect([isLate(20_000), isLate(30_000)]).toEqual([false, true])
+  expectNearMiss("volume-back-off", [isLate(20_000), isLate(30_000)]).toEqual([false, true])
 })
 
 it("an eviction follows the end of the pressure if the runtime was paused, but not long after that pause", () => {
@@ -371,7 +377,10 @@ it("an eviction follows the end of the pressure if the runtime was paused, but n
   const events = runOf({ p: withMain() }, 60_000, [{ ...pressure, duration_ms: 11_000 }, pause])
   const [observed] = events("shortage.observed")
   expect(observed.at_ms).toBeGreaterThan(41_000)
-  expect(violates("kubelet.eviction-needs-pressure", delayed(events.lines, observed, 10_000))).toBe(true)
+  expectNearMiss(
+    "stale-usage",
+    violates("kubelet.eviction-needs-pressure", delayed(events.lines, observed, 10_000))
+  ).toBe(true)
 })
 
 it("only a mirror pod keeps the condition of a shutdown when it is rejected afterwards", () => {

@@ -2,6 +2,7 @@
 import { expect, it } from "vitest"
 import { properties } from "#properties/all.ts"
 import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 const containers = [{ name: "main", lifecycle: { postStart: { sleep: { seconds: 10 } } } }, { name: "side" }]
 const starts = (at_ms: number, name: string) => ["created", "started"].map((what): Given =>
@@ -16,4 +17,5 @@ const afterCrashOf = (process: string) =>
 it.each(["kubelet/n", "container-runtime/n"])("a hook ends with a crash of %s", (process) =>
   expect(afterCrashOf(process)).toBeUndefined())
 it.each(["kube-proxy/n", "kubelet/m"])("a hook survives a crash of %s", (process) =>
-  expect(afterCrashOf(process)).toContain("before another container's postStart hook finished"))
+  expectNearMiss("process-restart", afterCrashOf(process))
+    .toContain("before another container's postStart hook finished"))

@@ -1,6 +1,7 @@
 /** The kubelet's exemptions that runs rarely reach, each beside the nearest history that it does not cover. */
 import { expect, it } from "vitest"
 import { kubeletStarts, manifestOf, ofKubelet, ofMachine, ofRuntime } from "#properties/testing/kubelet-history.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const after = (outcomes, ...events) => events.reduce((trace, given) => trace.event(...given), outcomes)
@@ -28,7 +29,7 @@ it("a real kubelet's shutdown may give a pod up only after the period, and only 
 
   expect(allowedAfter(20_000, pulling)).toBe("blocked-worker")
   expect(allowedAfter(20_000, [...running, ...paused])).toBe("blocked-worker")
-  expect(allowedAfter(20_000, running)).toContain(violation)
+  expectNearMiss("blocked-worker", allowedAfter(20_000, running)).toContain(violation)
   expect(allowedAfter(5_000, pulling)).toContain(violation)
   expect(allowedAfter(20_000, pulling, false)).toContain(violation)
 })
@@ -57,7 +58,7 @@ it("a mirror pod may wait for the next sync only if its Node was created again",
       .put(170_000, "nodes", node("new"))
       .check("kubelet.mirror-pod-created-promptly")
   expect(lacking(start().put(0, "nodes", node("old")).drop(0, "nodes", node("old")))).toBe("awaits-resync")
-  expect(lacking(start())).toContain("without a mirror pod")
+  expectNearMiss("awaits-resync", lacking(start())).toContain("without a mirror pod")
 })
 
 it("a kubelet may try to create a mirror pod that exists only if that is terminating", () => {
@@ -68,7 +69,7 @@ it("a kubelet may try to create a mirror pod that exists only if that is termina
       ofKubelet("request.answered", "1.1", { code: 409, reason: "AlreadyExists" })
     ).check("kubelet.no-duplicate-mirror-pod")
   expect(refused({ deletionTimestamp: "2026-01-01T00:00:00Z" })).toBe("name-taken")
-  expect(refused({})).toContain("already exists")
+  expectNearMiss("name-taken", refused({})).toContain("already exists")
 })
 
 it("a pod may end before its deadline only if it has one, and the clocks have disagreed", () => {

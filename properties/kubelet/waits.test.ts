@@ -8,6 +8,7 @@ import { podOf, runOf } from "#properties/testing/kubelet-run.ts"
 import { History } from "#properties/framework/history.ts"
 import { Waits } from "#properties/kubelet/waits.ts"
 import { endOf_ms } from "#properties/kubelet/waits/wait.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 type Lines = ReadonlyArray<Line>
 
@@ -129,7 +130,7 @@ it("a read of the Node outlasts its manifest only after a fault, and only until 
     return broken?.message ?? Object.keys(monitors.cases[id]!.exempted).join()
   }
   expect(ifIdleUntil(130_000, [reset])).toBe("node-read-in-progress")
-  expect(ifIdleUntil(160_000, [reset])).toContain("has not started static pod")
+  expectNearMiss("node-read-in-progress", ifIdleUntil(160_000, [reset])).toContain("has not started static pod")
   expect(ifIdleUntil(80_000, [])).toContain("has not started static pod")
 })
 

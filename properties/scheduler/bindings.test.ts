@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { ExternalScheduler } from "#properties/testing/external-scheduler.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf } from "#properties/testing/outcomes.ts"
 
 const cluster = () => new ExternalScheduler()
@@ -134,7 +135,7 @@ it("a host port that a second holder has given up is a known defect", () => {
       .pod("r", { ...port, nodeName: "a" })
   const outcome = (trace) => trace.pod("p", port).wait().bind("p", "a").check("host-ports-respected")
   expect(outcome(shared().remove("r"))).toBe("host-port-forgotten")
-  expect(outcome(shared())).toContain("uses one of its host ports")
+  expectNearMiss("host-port-forgotten", outcome(shared())).toContain("uses one of its host ports")
 })
 
 describe("concurrent bindings of spread pods", () => {
@@ -251,14 +252,14 @@ describe("a namespaceSelector", () => {
     expect(apart(beside(ofTeam("a"), "podAntiAffinity", "In"))).toContain("anti-affinity rules")
     expect(apart(beside(ofTeam("b"), "podAntiAffinity", "In"))).toBe("held")
     expect(apart(beside(ofTeam("b"), "podAntiAffinity", "In").namespace({ team: "a" }))).toBe("held")
-    expect(near(beside(ofTeam("b"), "podAffinity", "In"))).toContain("affinity rules")
+    expectNearMiss("namespace-selector", near(beside(ofTeam("b"), "podAffinity", "In"))).toContain("affinity rules")
   })
 
   it("is exempt only without the Namespace, or for the known defect", () => {
     expect(near(beside(cluster(), "podAffinity", "In"))).toBe("namespace-selector")
     expect(near(beside(ofTeam("a"), "podAffinity", "NotIn"))).toBe("excluded-namespace-selected")
     const far = beside(ofTeam("b"), "podAffinity", "NotIn").bind("p", "b")
-    expect(far.check("pod-affinity-respected")).toContain("affinity rules")
+    expectNearMiss("excluded-namespace-selected", far.check("pod-affinity-respected")).toContain("affinity rules")
   })
 })
 

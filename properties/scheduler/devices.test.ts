@@ -9,6 +9,7 @@ import { unmetBy } from "#model/specification.ts"
 import { externalActor } from "#properties/framework/history/clients.ts"
 import { onlyNode } from "#properties/harness/engine/suite/components/shared/devices.ts"
 import { ExternalScheduler } from "#properties/testing/external-scheduler.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const driver = "gpu.example.com"
@@ -165,7 +166,9 @@ describe("the trace of an external scheduler", () => {
     expect(writing(allocated("db", [1, 3]), reserved()).check(id)).toBe("held")
     expect(writing(allocated("db", [0, 2]), reserved()).check(id)).toContain("which default/web has")
     expect(writing(allocated("db", [0, 2]), byOther(99_999)).check(id)).toBe("allocation-unobserved")
-    expect(writing(allocated("db", [0, 2]), byOther(1_000)).check(id)).toContain("which default/web has")
+    expectNearMiss("allocation-unobserved", writing(allocated("db", [0, 2]), byOther(1_000)).check(id)).toContain(
+      "which default/web has"
+    )
   })
 
   it("may leave a pod waiting until the next flush only after another pod's placement was abandoned", () => {
@@ -182,7 +185,9 @@ describe("the trace of an external scheduler", () => {
         .bind("web", "a")
         .check("binds-promptly", 0)
     expect(boundAfter({ nominatedNodeName: "a" }, 300_000)).toBe("no-wake-up-for-abandoned-allocation")
-    expect(boundAfter({ nominatedNodeName: "a" }, 450_000)).toContain("it fits a")
+    expectNearMiss("no-wake-up-for-abandoned-allocation", boundAfter({ nominatedNodeName: "a" }, 450_000)).toContain(
+      "it fits a"
+    )
     expect(boundAfter({}, 300_000)).toContain("it fits a")
   })
 

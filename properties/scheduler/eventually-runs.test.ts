@@ -8,6 +8,7 @@ import { bugs } from "#properties/harness/engine/bugs/scheduler.ts"
 import { outsideChecks } from "#properties/harness/dev/strength/from-outside.ts"
 import { knownDefectsIn } from "#properties/harness/engine/report/known-defects.ts"
 import { ExternalScheduler } from "#properties/testing/external-scheduler.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 describe("a lost wake-up", () => {
   const { parts } = bugs.find(({ id }) => id === "SCH-FREED")!
@@ -134,7 +135,26 @@ describe("a wake-up that Kubernetes omits", () => {
 
   it.each(Object.entries(omitted))("%s is counted, and allows one flush", (name, given) => {
     expect(boundAfter(given(), 300_000)).toBe(name)
-    expect(boundAfter(given(), 450_000)).toContain("it fits a")
+  })
+
+  it("does not allow a second flush", () => {
+    const late = (name) => boundAfter(omitted[name](), 450_000)
+    expectNearMiss("no-wake-up-for-selected-namespace", late("no-wake-up-for-selected-namespace")).toContain(
+      "it fits a"
+    )
+    expectNearMiss("no-wake-up-for-namespace-labels", late("no-wake-up-for-namespace-labels")).toContain("it fits a")
+    expectNearMiss("no-wake-up-for-terminating-pod", late("no-wake-up-for-terminating-pod")).toContain("it fits a")
+    expectNearMiss("no-wake-up-for-node-selection", late("no-wake-up-for-node-selection")).toContain("it fits a")
+    expectNearMiss("no-wake-up-for-last-affinity-match", late("no-wake-up-for-last-affinity-match")).toContain(
+      "it fits a"
+    )
+    expectNearMiss("no-wake-up-for-one-of-several-terms", late("no-wake-up-for-one-of-several-terms")).toContain(
+      "it fits a"
+    )
+    expectNearMiss("no-wake-up-for-deleted-node", late("no-wake-up-for-deleted-node")).toContain("it fits a")
+    expectNearMiss("no-wake-up-for-node-outside-own-terms", late("no-wake-up-for-node-outside-own-terms")).toContain(
+      "it fits a"
+    )
   })
 
   it("is a known defect exactly if upstream calls it a bug", () => {

@@ -1,6 +1,7 @@
 /** Exemptions that only an external scheduler needs, each beside the nearest history that it does not cover. */
 import { describe, expect, it } from "vitest"
 import { ExternalScheduler } from "#properties/testing/external-scheduler.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf } from "#properties/testing/outcomes.ts"
 
 describe("a binding to the fuller node", () => {
@@ -11,12 +12,12 @@ describe("a binding to the fuller node", () => {
   it("is exempt only if a Service selects the pod", () => {
     const selecting = (app) => start().put("services", objectOf("Service", "web", { spec: { selector: { app } } }))
     expect(bound(selecting("web").pod("p"))).toBe("spread-by-service")
-    expect(bound(selecting("db").pod("p"))).toContain(violation)
+    expectNearMiss("spread-by-service", bound(selecting("db").pod("p"))).toContain(violation)
   })
   it("is exempt only if the nominated pod has no lower priority", () => {
     const beside = (priority) => start().pod("n", { priority }).reject("n", "b").pod("p", { priority: 5 })
     expect(bound(beside(10))).toBe("nominated-pods")
-    expect(bound(beside(1))).toContain(violation)
+    expectNearMiss("nominated-pods", bound(beside(1))).toContain(violation)
   })
   it("is exempt only if the failed write was of this pod's status", () => {
     const patch = { verb: "patch", resource: "pods", subresource: "status" }
@@ -25,7 +26,7 @@ describe("a binding to the fuller node", () => {
         .pod("p")
         .request({ ...patch, key })
     expect(bound(afterFailure("default/p"))).toBe("lost-write")
-    expect(bound(afterFailure("default/q"))).toContain(violation)
+    expectNearMiss("lost-write", bound(afterFailure("default/q"))).toContain(violation)
   })
 })
 
@@ -36,5 +37,5 @@ it("a binding may be late only by the cycles of the pods that waited before it",
     return trace.wait().pod("p").wait(20_000).bind("p", "a").check("binds-promptly", 0)
   }
   expect(behind(200)).toBe("pods-ahead")
-  expect(behind(1)).toContain("it fits")
+  expectNearMiss("pods-ahead", behind(1)).toContain("it fits")
 })

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest"
 import { ExternalScheduler } from "#properties/testing/external-scheduler.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf } from "#properties/testing/outcomes.ts"
 
 const cluster = () => new ExternalScheduler()
@@ -129,7 +130,7 @@ it("only the three quick retries of 1.37 are named as its change", () => {
       .reduce((trace, wait_ms) => trace.wait(wait_ms).failToBind("p"), cluster().pod("p").failToBind("p"))
       .check("failed-binding-backs-off")
   expect(outcome(10, 50, 250)).toBe("binding-retried")
-  expect(outcome(10, 10)).toContain("after it had failed")
+  expectNearMiss("binding-retried", outcome(10, 10)).toContain("after it had failed")
   expect(outcome(10, 50, 250, 250)).toContain("after it had failed")
 })
 

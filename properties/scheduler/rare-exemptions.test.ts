@@ -1,5 +1,6 @@
 /** The exemptions of a simulated scheduler that runs rarely reach, each beside the nearest history that it rejects. */
 import { expect, it } from "vitest"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const scheduler = "scheduler/0"
@@ -16,7 +17,7 @@ it("a cycle's result goes unchecked only if the trace lacks its pod", () => {
       .event(1, scheduler, { type: "scheduling.placed", uid: "web", node: "absent", evaluated: 1, feasible: 1 })
       .check("scheduler.filter-results-correct")
   expect(placed(new Outcomes())).toBe("pod-unknown")
-  expect(placed(new Outcomes().put(0, "pods", pod()))).toContain("expected a filter to reject")
+  expectNearMiss("pod-unknown", placed(new Outcomes().put(0, "pods", pod()))).toContain("expected a filter to reject")
   expect(placed(new Outcomes().put(0, "pods", pod()).drop(0, "pods", pod()))).toContain("expected a filter to reject")
 })
 
@@ -36,7 +37,7 @@ it("a preemptor may lose its nomination at once only to a newer version that end
   const updated = (fields) => endedAfter((outcomes) => outcomes.put(1, "pods", pod(fields)))
   expect(updated({ status: { nominatedNodeName: "two" } })).toBe("nomination-superseded")
   expect(updated({ spec: { nodeName: "two" } })).toBe("nomination-superseded")
-  expect(updated({ meta: { labels: { app: "web" } } })).toContain("nominated no node")
+  expectNearMiss("nomination-superseded", updated({ meta: { labels: { app: "web" } } })).toContain("nominated no node")
   expect(updated({ meta: { name: "other", uid: "other" }, spec: { nodeName: "two" } })).toContain("nominated no node")
 })
 

@@ -8,6 +8,7 @@ import {
   provisionedBy,
   selectedNode
 } from "#model/objects/volume-constants.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const hour_ms = 3_600_000
@@ -157,7 +158,7 @@ describe("the selected node of a claim", () => {
         .event(62_000, "scheduler/0", { type: "podBinding.failed", node: "a", reason: "NotBound" }, "web")
         .check("scheduler.waits-for-volume-binding")
     expect(givenUpAfter(selecting("a"), claimOf())).toBe("volumes-changed")
-    expect(givenUpAfter(selecting("a"))).toContain("stopped waiting")
+    expectNearMiss("volumes-changed", givenUpAfter(selecting("a"))).toContain("stopped waiting")
     expect(givenUpAfter(selecting("b"), claimOf(), selecting("a"))).toContain("stopped waiting")
   })
 })

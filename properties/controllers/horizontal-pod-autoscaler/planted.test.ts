@@ -6,6 +6,7 @@ import { writtenCasesIn } from "#properties/harness/engine/suite.ts"
 import { autoscalerSuite } from "#properties/harness/engine/suite/components/autoscaler.ts"
 import { inputOf, withoutOutcomes } from "#properties/harness/engine/suite/input.ts"
 import { outcomeProperties } from "#properties/outcome.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 const inputFor = (name, cluster = {}) => {
   const found = writtenCasesIn(autoscalerSuite).find((one) => one.name === name)
@@ -65,7 +66,7 @@ const added = "An HPA whose minimum exceeds its target's replicas is added"
 it("the wait for the first sync is a known defect in 1.36, and a longer one is a violation", () => {
   const { broken, cases } = play(inputFor(added))
   expect([broken, Object.keys(cases[promptly].exempted)]).toEqual([undefined, ["autoscaler-sync-delayed"]])
-  expect(play(inputFor(added), { delay_ms: 29_000 }).broken?.id).toBe(promptly)
+  expectNearMiss("autoscaler-sync-delayed", play(inputFor(added), { delay_ms: 29_000 }).broken?.id).toBe(promptly)
 })
 
 it.each([added, "An HPA's maximum falls below its target's replicas"])(

@@ -8,6 +8,7 @@ import { properties } from "#properties/all.ts"
 import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { Run, run } from "#properties/harness/engine/run.ts"
 import { externalActor } from "#properties/framework/history/clients.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 import { smallRun } from "#properties/testing/small-run.ts"
 
@@ -228,5 +229,7 @@ it("a delayed heartbeat postpones the marking of a silent Node, but does not exc
       parts: { nodeLifecycle }
     })
   expect(ran({}).verdict).toBe("held")
-  expect(ran({ isRenewed: () => true }).broken.message).toContain("has Ready=True and no heartbeat")
+  expectNearMiss("heartbeat-delayed", ran({ isRenewed: () => true }).broken.message).toContain(
+    "has Ready=True and no heartbeat"
+  )
 })

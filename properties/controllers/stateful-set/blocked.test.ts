@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const withSet = (spec: object, status: object = {}) =>
@@ -18,7 +19,7 @@ it("a missing pod is excused only while its claim is terminating", () => {
       .put(0, "persistentvolumeclaims", objectOf("PersistentVolumeClaim", "data-db-0", {}, meta))
       .check("stateful-set.converges")
   expect(withClaim({ deletionTimestamp: "2026-01-01T00:00:00Z" })).toBe("claim-terminating")
-  expect(withClaim({})).toContain("has no pod db-0")
+  expectNearMiss("claim-terminating", withClaim({})).toContain("has no pod db-0")
 })
 
 it("an outdated pod is excused only while a foreign pod has a replica's name", () => {

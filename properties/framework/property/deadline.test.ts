@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 it("a process owes no work once its own machine has vanished", () => {
@@ -12,6 +13,6 @@ it("a process owes no work once its own machine has vanished", () => {
       .event(1_000, `machine/${machine}`, { type }, machine)
       .check("kubelet.pressure-condition-cleared", 3_600_000)
   expect(after("one", "machine.vanished")).toBe("machine-vanished")
-  expect(after("other", "machine.vanished")).toContain("MemoryPressure is True")
+  expectNearMiss("machine-vanished", after("other", "machine.vanished")).toContain("MemoryPressure is True")
   expect(after("one", "machine.unitsStarted")).toContain("MemoryPressure is True")
 })

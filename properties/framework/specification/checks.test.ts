@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest"
 import { writesOf } from "#impl/controllers/job/writes.ts"
 import { properties } from "#properties/all.ts"
 import { Run } from "#properties/harness/engine/run.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 import { smallRun } from "#properties/testing/small-run.ts"
 
@@ -83,7 +84,10 @@ describe("a guarantee", () => {
   const malformed = withPods((pod) => ({ ...pod, spec: { ...pod.spec, serviceAccountName: "none" } }))
 
   it("takes no refusal that the controller has caused for an obstacle", () => {
-    expect(ran(inputOf(), malformed).broken).toMatchObject({ kind: "liveness", id: "job.missing-pods-created" })
+    expectNearMiss("missing-service-account", ran(inputOf(), malformed).broken).toMatchObject({
+      kind: "liveness",
+      id: "job.missing-pods-created"
+    })
   })
 
   it("counts the same refusal as an obstacle if the user's template causes it", () => {

@@ -1,5 +1,6 @@
 /** The known defects in which a change triggers no sync, each with its cause and without it. */
 import { expect, it } from "vitest"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const external = () => new Outcomes({ isExternal: true })
@@ -23,7 +24,7 @@ it("a missing pod is known only if the last sync can have found a scaled-down po
       .put(at_ms, "statefulsets", statefulSet({ whenScaled: "Delete" }))
       .check("stateful-set.converges")
   expect(scaledAt(10_000, external())).toBe("claim-removal-not-synced")
-  expect(scaledAt(20_000, external())).toContain("has no pod db-0")
+  expectNearMiss("claim-removal-not-synced", scaledAt(20_000, external())).toContain("has no pod db-0")
   expect(scaledAt(10_000, new Outcomes())).toContain("has no pod db-0")
 })
 
@@ -40,7 +41,7 @@ it("a claim's reference may stay without controller only if it has an older apiV
       .put(20_000, "pods", objectOf("Pod", "db-0", { status }, ownedBy("StatefulSet", "db")))
       .check("stateful-set.claims-follow-retention-policy")
   expect(referringIn("apps/v1beta2")).toBe("reference-in-older-version")
-  expect(referringIn("apps/v1")).toContain("does not own data-db-0")
+  expectNearMiss("reference-in-older-version", referringIn("apps/v1")).toContain("does not own data-db-0")
 })
 
 it("a claim without its owner is known only if the last sync can have found another owner", () => {
@@ -53,7 +54,7 @@ it("a claim without its owner is known only if the last sync can have found anot
       .put(at_ms, "pods", objectOf("Pod", "db-0", { status }, ownedBy("StatefulSet", "db")))
       .check("stateful-set.claims-follow-retention-policy")
   expect(createdAt(10_000)).toBe("claim-owner-not-synced")
-  expect(createdAt(20_000)).toContain("does not own data-db-0")
+  expectNearMiss("claim-owner-not-synced", createdAt(20_000)).toContain("does not own data-db-0")
 })
 
 it("a missing revision is known only if the last sync can have found it", () => {
@@ -65,7 +66,7 @@ it("a missing revision is known only if the last sync can have found it", () => 
       .put(at_ms, "statefulsets", statefulSet({}))
       .check("stateful-set.newest-revision-matches-template")
   expect(changedAt(10_000, external())).toBe("revision-not-synced")
-  expect(changedAt(20_000, external())).toContain("has no ControllerRevision")
+  expectNearMiss("revision-not-synced", changedAt(20_000, external())).toContain("has no ControllerRevision")
   expect(changedAt(10_000, new Outcomes())).toContain("has no ControllerRevision")
 })
 

@@ -4,10 +4,10 @@ import {
   allEvidence,
   allowanceNames,
   exemptionAliases,
-  exemptionNames,
   isPlayed
 } from "#properties/harness/dev/strength/allowances/evidence.ts"
 import { writtenInputs } from "#properties/harness/dev/strength/allowances/play.ts"
+import { writtenNearMisses } from "#properties/harness/dev/strength/allowances/written-near-misses.ts"
 import { nearMisses } from "#properties/harness/dev/strength/near-misses.ts"
 
 const all = allEvidence()
@@ -47,21 +47,17 @@ it("an alias names an exemption that is no alias", () => {
   expect(others).toEqual(expect.arrayContaining([...aliases.values()]))
 })
 
+const withNearMiss = [...nearMisses, ...writtenNearMisses()].map(({ allowance }) => allowance)
+
 it("each near miss names an allowance", () => {
-  expect(allowanceNames()).toEqual(expect.arrayContaining(nearMisses.map(({ allowance }) => allowance)))
+  const names = allowanceNames()
+  expect(withNearMiss.filter((name) => !names.includes(name))).toEqual([])
 })
 
-/** Where no simulated run shows the exemption, the test that is its evidence has the near miss, and names it so. */
-const hasNearMiss = (name) =>
-  nearMisses.some(({ allowance }) => allowance === name) ||
-  ofKind("test").some(
-    ({ allowance, source }) => allowance === name && readFileSync(source, "utf8").includes(`a near miss of ${name}`)
-  )
-
-it("each exemption has a near miss, except the listed older ones", () => {
+it("each exemption and known defect has a near miss, except the listed older ones", () => {
   const listed = readFileSync(new URL("allowances/without-near-miss.txt", import.meta.url), "utf8")
   expect(
-    exemptionNames().filter((name) => !hasNearMiss(name)),
-    "plant a near miss for a new exemption, and remove an older one from the list once it has one"
+    allowanceNames().filter((name) => !withNearMiss.includes(name)),
+    "give a new allowance a near miss, and remove an older one from the list once it has one"
   ).toEqual(listed.trimEnd().split("\n"))
 })

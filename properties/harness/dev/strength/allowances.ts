@@ -1,5 +1,5 @@
 /**
- * `npm run measure -- allowances` lists each exemption and known defect with its evidence and its planted near misses.
+ * `npm run measure -- allowances` lists each exemption and known defect with its evidence and its near misses.
  * `--find` plays stored inputs, and stores the first that shows an allowance whose evidence is missing or outdated.
  * Its arguments are files, ids of cases or names in inputs.ndjson; by default it plays the written and saved inputs.
  */
@@ -13,12 +13,14 @@ import {
   storeEvidence
 } from "#properties/harness/dev/strength/allowances/evidence.ts"
 import { evidenceIn, isShown, type Source, writtenInputs } from "#properties/harness/dev/strength/allowances/play.ts"
+import { writtenNearMisses } from "#properties/harness/dev/strength/allowances/written-near-misses.ts"
 import { nearMisses } from "#properties/harness/dev/strength/near-misses.ts"
 
 const list = (): void => {
   const all = allEvidence()
   const names = allowanceNames()
   const aliases = exemptionAliases()
+  const written = writtenNearMisses()
   let lacking = 0
   for (const name of names) {
     const { kind = "none", property = "", source = "" } = all.find(({ allowance }) => allowance === name) ?? {}
@@ -27,6 +29,9 @@ const list = (): void => {
     if (aliases.has(name)) console.log(`${"".padEnd(38)}alias of ${aliases.get(name)}`)
     for (const { behaviour } of nearMisses.filter(({ allowance }) => allowance === name)) {
       console.log(`${"".padEnd(38)}near miss: ${behaviour}`)
+    }
+    for (const { file } of written.filter(({ allowance }) => allowance === name)) {
+      console.log(`${"".padEnd(38)}near miss in ${file}`)
     }
   }
   const exemptions = exemptionNames().length

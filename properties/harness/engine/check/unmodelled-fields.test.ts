@@ -1,5 +1,6 @@
 import { expect, it } from "vitest"
 import { ExternalScheduler } from "#properties/testing/external-scheduler.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 const inTree = { volumes: [{ name: "disk", gcePersistentDisk: { pdName: "disk" } }] }
 const rejected = (spec) => new ExternalScheduler().pod("web", spec).wait().reject("web")
@@ -8,7 +9,7 @@ it.each(["unschedulable-only-if-no-node-fits", "feasible-pod-scheduled"])(
   "%s blames a scheduler only for a pod whose fields are modelled",
   (claim) => {
     expect(rejected(inTree).check(claim)).toBe("not-modelled")
-    expect(rejected({}).check(claim)).toContain("web")
+    expectNearMiss("not-modelled", rejected({}).check(claim)).toContain("web")
     expect(rejected({ securityContext: { sysctls: [{ name: "net.core.somaxconn" }] } }).check(claim)).toContain("web")
   }
 )

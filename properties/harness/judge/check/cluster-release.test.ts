@@ -2,6 +2,7 @@
 import { afterAll, describe, expect, it } from "vitest"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { judged, linesIn, Scratch } from "#properties/testing/judge-inputs.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 const scratch = new Scratch()
 afterAll(() => scratch.remove())
@@ -25,7 +26,8 @@ describe.each([
     id: "job.final-condition-matches-interim",
     resource: "jobs",
     isWrite: (job, previous) => isSuspended(job) && !isSuspended(previous) && job.status.startTime !== undefined,
-    nearMiss: { startTime: "2027-01-01T00:00:00Z" }
+    nearMiss: { startTime: "2027-01-01T00:00:00Z" },
+    expectWrong: expect
   },
   {
     name: "current-revision-set-back",
@@ -34,9 +36,10 @@ describe.each([
     isWrite: ({ status }, previous) =>
       previous.status.currentRevision !== undefined &&
       ![previous.status.currentRevision, status.updateRevision].includes(status.currentRevision),
-    nearMiss: { currentRevision: "never-current" }
+    nearMiss: { currentRevision: "never-current" },
+    expectWrong: (ids) => expectNearMiss("current-revision-set-back", ids)
   }
-])("$name", ({ id, isWrite, name, nearMiss, resource }) => {
+])("$name", ({ expectWrong, id, isWrite, name, nearMiss, resource }) => {
   const [header, ...lines] = linesIn(packageFile(`traces/fixtures/recorded-alarms/${name}.ndjson.gz`))
   const check = (apiserver, records = lines) =>
     judged(scratch.write([{ ...header, versions: { apiserver } }, ...records]))
@@ -69,6 +72,6 @@ describe.each([
   it("does not exempt another value", async () => {
     const records = structuredClone(lines)
     Object.assign(firstWrite(records, resource, isWrite).object.status, nearMiss)
-    expect(violated(await check("v1.34.3", records))).toContain(id)
+    expectWrong(violated(await check("v1.34.3", records))).toContain(id)
   })
 })
