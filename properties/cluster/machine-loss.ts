@@ -29,11 +29,11 @@ import {
   type Context, type Exemption, leadsTo, type Obligation, type Property
 } from "#properties/framework/property.ts"
 import type { CountExemption } from "#properties/framework/property/kinds.ts"
-import { nodeOf } from "#model/scheduler/fit.ts"
+import { isReady, nodeOf } from "#model/scheduler/fit.ts"
 import { clockSkew, podsChangeByThemselves } from "#properties/framework/exemptions.ts"
 import { sync_ms } from "#properties/framework/history/bounds.ts"
 import { hasRefusedContainer } from "#properties/framework/obstacles/refusals.ts"
-import { hasReadyKubelet } from "#properties/framework/ready-kubelet.ts"
+import { isOnlyDeclaredReady, nodeWithoutKubelet } from "#properties/framework/ready-kubelet.ts"
 
 /** Allows for detecting the loss, removing the Node and its pods, a group's backoff, and a new machine's boot. */
 const filled_ms = 600_000 // ASSUMED
@@ -64,7 +64,8 @@ const shortfalls = (history: History, places: Places, frozen: () => ReadonlyArra
       || machines.goneSince_ms(nodeName) !== undefined) return `${name} is on ${nodeName}, which no longer exists`
     if (pod.status.phase === "Running") return undefined
     if (frozen().includes(nodeName)) return nodeStaysFaulty
-    if (!hasReadyKubelet(node)) return nodeNotReady
+    if (!isReady(node)) return nodeNotReady
+    if (isOnlyDeclaredReady(history, node)) return nodeWithoutKubelet
     if (changesByItself(history.programs, pod, pod)) return podsChangeByThemselves
     if (missingReference(now, pod) !== undefined) return lacksReference
     const isHeldUp = hasRefusedContainer(pod.spec)

@@ -5,7 +5,7 @@
  * other workloads only if those pods preempt, have claims, or can resize a node group.
  */
 import { controllerOf } from "#model/controller.ts"
-import { evictingKeys } from "#model/controllers/node-lifecycle/taints.ts"
+import { evictingKeys, readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
 import { podGcPeriod_ms, quarantine_ms } from "#model/limits/controllers/pod-gc.ts"
 import { evictionSoft_bytes, pressureTransitionPeriod_ms } from "#model/limits/kubelet.ts"
@@ -32,7 +32,7 @@ import { slow } from "#properties/framework/history/bounds.ts"
 import { type PodLike, toleratedStart_ms } from "#model/objects/programs/generic.ts"
 import type { Programs } from "#properties/framework/history/programs.ts"
 import { podsChangeByThemselves } from "#properties/framework/exemptions.ts"
-import { hasReadyKubelet } from "#properties/framework/ready-kubelet.ts"
+import { isOnlyDeclaredReady, nodeWithoutKubelet } from "#properties/framework/ready-kubelet.ts"
 
 /** The required time without writes. Longer than every period except resyncs, which write nothing at quiescence. */
 const quiet_ms = 60_000 // ASSUMED
@@ -256,7 +256,8 @@ const desiredIsActual = (history: History, _?: GiveUp, exempted?: CountExemption
   /** Why the removal of a pod from that Node may still be pending. */
   const delayOn = (nodeName = ""): Exemption | undefined => {
     const node = now.nodes.named(nodeName)
-    if (node !== undefined) return hasReadyKubelet(node) ? undefined : nodeNotReady
+    if (node !== undefined && isOnlyDeclaredReady(history, node)) return nodeWithoutKubelet
+    if (node !== undefined) return readyOf(node) === "True" ? undefined : nodeNotReady
     const [last] = now.nodes.history(nodeName)
     return last !== undefined && history.at_ms - last.at_ms < collected_ms ? inQuarantine : undefined
   }

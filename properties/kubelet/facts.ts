@@ -1,4 +1,5 @@
 /** Queries on the history that several kubelet properties share. */
+import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Line } from "#model/events.ts"
 import { statusesIn } from "#model/kubelet/runs.ts"
 import {
@@ -17,7 +18,6 @@ import {
   always, type Always, type Checked, type EventContext, type Exemption, type LineOf
 } from "#properties/framework/property.ts"
 import type { Declaration } from "#properties/framework/property/declaration.ts"
-import { hasReadyKubelet } from "#properties/framework/ready-kubelet.ts"
 
 export const podKey = (namespace: string, name: string): string => `${namespace}/${name}`
 /** "worker-1" of "kubelet/worker-1". */
@@ -87,7 +87,7 @@ export const isRunning = ({ processes }: History, process: string): boolean =>
   processes.get(process)?.state === "running"
 export const isNodeReady = ({ now }: Pick<History, "now">, name = ""): boolean => {
   const node = now.nodes.named(name)
-  return node !== undefined && hasReadyKubelet(node)
+  return node !== undefined && readyOf(node) === "True"
 }
 /** The Node's memory capacity, if it has reported one. */
 export const memoryCapacity = ({ now }: History, node: string): number | undefined => {

@@ -19,6 +19,7 @@ import { claimUnusable, lacksReference } from "#properties/framework/obstacles/p
 import { type Context, eventually, type Exemption, type Property, type Unless } from "#properties/framework/property.ts"
 import { exemptionOf } from "#properties/framework/property/declaration.ts"
 import { canMountAgain } from "#properties/storage/attachments.ts"
+import { isOnlyDeclaredReady, nodeWithoutKubelet } from "#properties/framework/ready-kubelet.ts"
 
 /** The pod's containers, binding, node or kubelet changed too recently for the status to show it. */
 const notYetReported: Unless<Pod> = {
@@ -78,6 +79,8 @@ const runsOrWaits = eventually({
   id: "kubelet.running-pod-runs-or-waits", ...ofRuns, optional: ["configmaps", "secrets"],
   says: "at quiescence a pod in phase Running has a running container or reports why its containers wait",
   each: "pods", while: (pod, context) => isServed(pod, context) && pod.status.phase === "Running" && !isMirror(pod),
+  unless: [{ ...nodeWithoutKubelet,
+    when: ({ spec }, { history, now }) => isOnlyDeclaredReady(history, now.nodes.named(spec.nodeName!)!) }],
   check: (pod, { at_ms, history }) => {
     const { metadata: { uid }, spec } = pod
     if (history.containers.ofUid(uid).length > 0 || statusesOf(pod).some(({ state }) => state.waiting)) return true

@@ -4,14 +4,15 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { isOver } from "#model/pod/phase.ts"
-import { add, fits, nodeOf, priorityOf, type Sums } from "#model/scheduler/fit.ts"
-import { hasReadyKubelet } from "#properties/framework/ready-kubelet.ts"
+import { add, fits, isReady, nodeOf, priorityOf, type Sums } from "#model/scheduler/fit.ts"
+import { isOnlyDeclaredReady } from "#properties/framework/ready-kubelet.ts"
 import { type Around, hasInterPodConstraints, isBlockedByPods } from "#model/scheduler/inter-pod-constraints.ts"
 import { namespacesIn } from "#model/scheduler/namespaces.ts"
 import type { History } from "#properties/framework/history.ts"
 
 /** The pods bound to each node. Maintained incrementally, since it is queried for every pod and node. */
 export class Bound {
+  readonly #history: History
   readonly #now: History["now"]
   readonly #used = new Map<string, Sums>()
   readonly #counted = new Map<string, { readonly node: string; readonly pod: Pod }>()
@@ -22,8 +23,9 @@ export class Bound {
   /** A cache that is cleared when any pod is added, removed or moved. */
   readonly #keptOff = new Map<string, (node: Node) => boolean>()
 
-  constructor({ now }: History) {
-    this.#now = now
+  constructor(history: History) {
+    this.#history = history
+    this.#now = history.now
   }
 
   /** Returns the nodes whose free capacity the pod's change affected. */
@@ -73,7 +75,8 @@ export class Bound {
 
   takes(name: string, pod: Pod): boolean {
     const node = this.#now.nodes.named(name)
-    return node !== undefined && node.metadata.deletionTimestamp === undefined && hasReadyKubelet(node) &&
+    return node !== undefined && node.metadata.deletionTimestamp === undefined && isReady(node) &&
+      !isOnlyDeclaredReady(this.#history, node) &&
       fits(pod, node, this.#usedFor(pod, name)) && !this.#isBlockedByPods(pod, node)
   }
 

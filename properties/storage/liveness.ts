@@ -25,8 +25,8 @@ import { capacityOf } from "#properties/framework/obstacles/storage-capacity.ts"
 import { eventually, leadsTo, needing, type Obligation, type Property } from "#properties/framework/property.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import { isHeldUpByContainer } from "#properties/framework/obstacles/pods.ts"
-import { hasDefaultScheduler, isSelectedBy, nodeOf } from "#model/scheduler/fit.ts"
-import { hasReadyKubelet } from "#properties/framework/ready-kubelet.ts"
+import { hasDefaultScheduler, isReady, isSelectedBy, nodeOf } from "#model/scheduler/fit.ts"
+import { isOnlyDeclaredReady, nodeWithoutKubelet } from "#properties/framework/ready-kubelet.ts"
 import { Bound } from "#properties/scheduler/free-capacity.ts"
 import {
   Attachments, isInTopology, isUnmanaged, keepsUnattachableVolume, meetsRequest, namesUnusableVolume,
@@ -135,7 +135,7 @@ class Claimers {
     const own = nodeOf(pod)
     if (own !== "") {
       const node = this.#now.nodes.named(own)
-      return node !== undefined && hasReadyKubelet(node) && !isHeldUpByContainer(pod)
+      return node !== undefined && isReady(node) && !isHeldUpByContainer(pod)
     }
     if (!hasDefaultScheduler(pod)) return false
     // A WaitForFirstConsumer claim may already have a selected node, which may be full by now.
@@ -149,6 +149,9 @@ class Claimers {
 
 const exemptionOf = (history: History, pod: Pod): Pick<Obligation, "exempt"> => {
   const node = history.now.nodes.named(nodeOf(pod))
+  if (node !== undefined && isOnlyDeclaredReady(history, node)) {
+    return { exempt: [{ exemption: nodeWithoutKubelet, until_ms: Infinity }] }
+  }
   if (isUnmanaged(history, node)) return { exempt: [{ exemption: unmanagedNode, until_ms: Infinity }] }
   return { exempt: [{ exemption: whileBlocked, until_ms: history.part(Waits).unblocked_ms(pod) }] }
 }

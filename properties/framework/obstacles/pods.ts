@@ -1,4 +1,5 @@
 /** Why a bound pod may not start, and why a terminating pod may stay. */
+import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import type { Line } from "#model/events.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
@@ -13,7 +14,7 @@ import { toPreparation } from "#properties/framework/obstacles/devices.ts"
 import { knownReferences, missingReference, unknownReferences } from "#properties/framework/obstacles/references.ts"
 import { hasRefusedContainer } from "#properties/framework/obstacles/refusals.ts"
 import type { Obstacle } from "#properties/framework/obstacles/obstacle.ts"
-import { hasReadyKubelet } from "#properties/framework/ready-kubelet.ts"
+import { isOnlyDeclaredReady, nodeWithoutKubelet } from "#properties/framework/ready-kubelet.ts"
 
 /** Waiting reasons that are the pod's own fault. The kubelet retries with its own backoff. */
 const ownFaults: ReadonlySet<string> = new Set([
@@ -66,7 +67,7 @@ class FaultyMachines {
 /** Undefined if the pod's Node does not exist. */
 const isNodeReady = ({ spec }: Pod, now: Stored): boolean | undefined => {
   const node = now.nodes.named(spec.nodeName ?? "")
-  return node && hasReadyKubelet(node)
+  return node && readyOf(node) === "True"
 }
 
 export const lacksReference = {
@@ -94,6 +95,14 @@ export const claimUnusable = {
   reason: "No node can run a pod whose claim is missing, terminating, another pod's or waiting to be bound."
 }
 
+const onlyDeclaredReady: Obstacle<Pod> = {
+  ...nodeWithoutKubelet,
+  applies: ({ spec }, { history, now }) => {
+    const node = now.nodes.named(spec.nodeName ?? "")
+    return node !== undefined && isOnlyDeclaredReady(history, node)
+  }
+}
+
 export const toStart: ReadonlyArray<Obstacle<Pod>> = [
   // storage/liveness.ts has the guarantee for these.
   { name: "waits-for-storage", applies: hasClaims },
@@ -105,6 +114,7 @@ export const toStart: ReadonlyArray<Obstacle<Pod>> = [
       isNodeReady(pod, state.now) === undefined ? firstUncovered(state, ["nodes"]) : undefined,
     applies: (pod, { now }) => isNodeReady(pod, now) !== true
   },
+  { ...onlyDeclaredReady, reads: { nodes: "node" } },
   { ...heldUpByContainer, applies: isHeldUpByContainer },
   {
     ...lacksReference,
@@ -143,7 +153,8 @@ export const withoutKubelet: ReadonlyArray<Obstacle<Pod>> = [
     name: "node-down-at-end",
     reason: "Only the kubelet confirms that a pod has stopped, and its node was not Ready when the recording ended.",
     applies: (pod, { history, now }) => history.end_ms !== undefined && isNodeReady(pod, now) === false
-  }
+  },
+  onlyDeclaredReady
 ]
 
 export const toRemoval: ReadonlyArray<Obstacle<Pod>> = [

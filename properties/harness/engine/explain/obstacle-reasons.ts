@@ -25,6 +25,7 @@ const awaitsKubelet = ({ metadata, spec: { nodeName = "" } }: Pod, { history, li
 const detailsByName: Readonly<Record<string, (pod: Pod, past: Past) => Details>> = {
   "waits-for-storage": storageWaits,
   "node-not-ready": awaitsKubelet,
+  "node-without-kubelet": awaitsKubelet,
   "node-down-at-end": awaitsKubelet,
   "node-stays-faulty": awaitsKubelet,
   "machine-gone": awaitsKubelet,
