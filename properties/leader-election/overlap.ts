@@ -38,7 +38,8 @@ const withElectors = <T>(check: (line: Line, electors: Electors, history: Histor
 /**
  * By its own clock, the old leader acts for at most (slow response + retry period + renew deadline) after its last
  * write. The new one waits leaseDuration by its own clock. client-go documents a tolerated rate ratio of leaseDuration
- * / renewDeadline = 1.5, which overlooks the retry period during which the old leader sleeps.
+ * / renewDeadline = 1.5, which overlooks the retry period during which the old leader sleeps. A pause delays either
+ * of them by at most its own length.
  */
 const overlapExemption = (old: Elector, next: string, history: History): Exemption | undefined => {
   const { at_ms, processes } = history
@@ -46,12 +47,15 @@ const overlapExemption = (old: Elector, next: string, history: History): Exempti
   if (old.gaveUp_ms !== undefined) return { name: "releasing-lease",
     reason: "A leader that has given up first tries to release its Lease, and stops only afterwards.",
     atMost_ms: renewDeadline_ms }
-  if ([old.actor, next].some((actor) => processes.pausedUntil_ms(actor, at_ms) >= since_ms)) return paused
+  const pauses = [old.actor, next].flatMap((actor) => processes.periods(actor, "paused"))
+  const paused_ms = pauses.reduce((sum, { from_ms, to_ms }) => sum + (to_ms >= since_ms ? to_ms - from_ms : 0), 0)
   const clocks = history.part(Clocks)
   const slow_ms = Math.max(old.slowest.at_ms >= since_ms ? old.slowest.took_ms : 0, slowRenewal_ms)
   const oldActs_ms = (slow_ms + retryPeriod_ms + renewDeadline_ms) / clocks.ratesSince(old.actor, since_ms).min
-  return oldActs_ms + clockGrain_ms < leaseDuration_ms / clocks.ratesSince(next, since_ms).max ? undefined
-    : slow_ms > slowRenewal_ms ? lateResponse : clockSkew
+  const nextWaits_ms = leaseDuration_ms / clocks.ratesSince(next, since_ms).max
+  if (oldActs_ms + paused_ms + clockGrain_ms < nextWaits_ms) return undefined
+  if (paused_ms > 0) return paused
+  return slow_ms > slowRenewal_ms ? lateResponse : clockSkew
 }
 
 const leadsAlone = withElectors(({ actor, at_ms, entity, event }, electors, history): MonitorResult => {

@@ -27,11 +27,14 @@ export const isNamespaceTerminating = (history: History, namespace = "", now: St
   return last.object === undefined || last.object.metadata.deletionTimestamp !== undefined
 }
 
+/** These quotas count other objects. Source: legacyObjectCountAliases in pkg/quota/v1/evaluator/core, v1.36. */
+const objectCounts: ReadonlySet<string> = new Set(["configmaps", "replicationcontrollers", "resourcequotas", "secrets"])
+
 /** The pod's requests are not examined, so any quota on a pod's resources is assumed to be able to reject it. */
 const mayReject = ({ status: { hard = {}, used = {} } }: ResourceQuota): boolean =>
   Object.entries(hard).some(([name, bound]) => {
     if (name === "pods" || name === "count/pods") return quantity(used[name] ?? bound) >= quantity(bound)
-    return !name.startsWith("count/") && !name.startsWith("services")
+    return !name.startsWith("count/") && !name.startsWith("services") && !objectCounts.has(name)
   })
 
 /** Defaults cannot make a valid pod invalid, except for a default limit below the pod's request. */
