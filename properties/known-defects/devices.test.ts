@@ -5,7 +5,6 @@ import { refOf } from "#properties/framework/object-ref.ts"
 import { claimStatusesFlap } from "#properties/known-defects/claim-statuses-flap.ts"
 import { deletedClaimNotReplaced } from "#properties/known-defects/deleted-claim-not-replaced.ts"
 import { finishedPodReservedAgain } from "#properties/known-defects/finished-pod-reserved-again.ts"
-import { replacedPodKeepsClaim } from "#properties/known-defects/replaced-pod-keeps-claim.ts"
 import { Commits, lined } from "#properties/testing/history.ts"
 import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
@@ -51,15 +50,23 @@ it("a needless reservation is known only if the claim's pod has finished", () =>
   expectNearMiss("finished-pod-reserved-again", [inPhase("Succeeded"), inPhase("Running")]).toEqual([true, false])
 })
 
-it("a claim that stays reserved is not known if no fault can have hidden the deletion of its pod", () => {
-  const isKnown = hasCause(replacedPodKeepsClaim, claimWith({}), (commits) => [
-    [0, "world", { type: "run.started", workers: [], replaced: "controller-manager" }],
-    commits.put(0, "pods", podWith({})),
-    commits.put(0, "resourceclaims", claimWith({ reservedFor })),
-    commits.drop(600_000, "pods", podWith({})),
-    commits.put(600_001, "pods", podWith({}, { uid: "next" }))
-  ])
-  expect(isKnown).toBe(false)
+it("a claim that stays reserved is known only if a new list can have hidden the deletion of its pod", () => {
+  const replacedBeforeListOf = (resource) => {
+    const fault = { id: 1, type: "watch.hold", process: "controller-manager/external", resource: "pods" }
+    const allocation = { devices: { results: [] } }
+    return new Outcomes({ isExternal: true, resources: ["resourceclaims"] })
+      .led()
+      .put(0, "pods", podWith({}))
+      .put(0, "resourceclaims", claimWith({ allocation, reservedFor }))
+      .event(600_000, "world", { type: "fault.injected", fault })
+      .drop(601_000, "pods", podWith({}))
+      .put(601_000, "pods", objectOf("Pod", "web", { spec: { containers: [] } }, { uid: "next" }))
+      .list(602_000, resource)
+      .event(603_000, "world", { type: "fault.ended", fault })
+      .check("resource-claim.claims-converge")
+  }
+  expect(replacedBeforeListOf("pods")).toBe("replaced-pod-keeps-claim")
+  expectNearMiss("replaced-pod-keeps-claim", replacedBeforeListOf("nodes")).toContain("ResourceClaim default/gpu")
 })
 
 describe("a bound pod that does not start", () => {

@@ -4,6 +4,7 @@ import { History } from "#properties/framework/history.ts"
 import { earlierInstanceReported } from "#properties/known-defects/earlier-instance-reported.ts"
 import { failedThenSucceeded } from "#properties/known-defects/failed-then-succeeded.ts"
 import { firstSyncNotRetried } from "#properties/known-defects/first-sync-not-retried.ts"
+import { lastStateRepeated } from "#properties/known-defects/last-state-repeated.ts"
 import { mirrorOfRejectedPod } from "#properties/known-defects/mirror-of-rejected-pod.ts"
 import { movedSliceProxied } from "#properties/known-defects/moved-slice-proxied.ts"
 import { orphanUnmounted } from "#properties/known-defects/orphan-unmounted.ts"
@@ -19,7 +20,7 @@ import { objectOf } from "#properties/testing/outcomes.ts"
 /** Asks the defect about a finding at the last event. */
 const explains = (defect, replaced, given, finding = {}): boolean => {
   const history = new History()
-  for (const part of defect.uses) history.part(part)
+  for (const part of defect.uses ?? []) history.part(part)
   const lines = lined([[0, "world", { type: "run.started", workers: [], replaced }], ...given])
   for (const line of lines) history.onEvent(line)
   return defect.cause({ id: defect.breaks[0], objects: [], line: lines.at(-1), ...finding }, history)
@@ -112,6 +113,19 @@ it("a status reports an earlier instance by a known defect only if a finished po
     after("Failed", "first", "second"),
     after("Running", "second")
   ]).toEqual([false, false, false])
+})
+
+it("lastState names the current instance by a known defect only if state has the exit of that instance too", () => {
+  const exitOf = (containerID) => ({ terminated: { containerID } })
+  const reporting = (state) => {
+    const commits = new Commits()
+    const put = (status) => commits.put(0, "pods", podOf("web", "p", { nodeName: "n" }, status))
+    const containerStatuses = [{ name: "main", containerID: "second", state, lastState: exitOf("second") }]
+    return explains(lastStateRepeated, "kubelet", [put({}), put({ containerStatuses })])
+  }
+  expect(reporting(exitOf("second"))).toBe(true)
+  expectNearMiss("last-state-repeated", reporting(exitOf("first"))).toBe(false)
+  expectNearMiss("last-state-repeated", reporting({ running: {} })).toBe(false)
 })
 
 it("Running follows Failed by a known defect only if the pod garbage collector has marked the pod", () => {

@@ -272,7 +272,7 @@ it("a pod waits for a preemption only until the victim has stopped", () => {
   expect(events("podWorker.preempted")).toHaveLength(1)
   const isLate = (delay_ms) =>
     violates("kubelet.admission-prompt", delayed(events.lines, events("podWorker.started").at(-1), delay_ms))
-  expect([isLate(3_000), isLate(29_000)]).toEqual([false, true])
+  expectNearMiss("preemption-in-progress", [isLate(3_000), isLate(29_000)]).toEqual([false, true])
   const startsLate = (delay_ms) =>
     violates("kubelet.image-pulled-promptly", delayed(events.lines, events("container.created").at(-1), delay_ms))
   expect([startsLate(3_000), startsLate(29_000)]).toEqual([false, true])

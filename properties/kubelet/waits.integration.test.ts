@@ -6,6 +6,7 @@ import { judging } from "#properties/harness/engine/mode/checks.ts"
 import { run } from "#properties/harness/engine/run.ts"
 import { cells, inputOf, rows } from "#properties/testing/wait-matrix.ts"
 import { sampleOf } from "#properties/testing/sample.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 const { options } = judging()
 const minute_ms = 60_000
@@ -41,9 +42,18 @@ const missedDeadlines: Readonly<Record<string, string>> = {
   predecessor: "kubelet.static-pods-start-without-api"
 }
 
-it.each(Object.entries(rows))("a kubelet that idles for a minute after the wait %s misses a deadline", (name, row) => {
+const violationAfterIdling = (name: string) => {
+  const row = rows[name]
   const properties = options.properties.filter(({ id }) => id === missedDeadlines[name])
   const input = { ...inputOf(row), safety_ms: 240_000 }
-  const { broken } = run(input, { properties, parts: { kubelet: { awaits: idlingAfter(row.awaited) } } })
-  expect(broken).toMatchObject({ id: missedDeadlines[name] })
+  return run(input, { properties, parts: { kubelet: { awaits: idlingAfter(row.awaited) } } }).broken
+}
+
+it.each(Object.keys(rows).filter((name) => name !== "stop"))(
+  "a kubelet that idles for a minute after the wait %s misses a deadline",
+  (name) => expect(violationAfterIdling(name)).toMatchObject({ id: missedDeadlines[name] })
+)
+
+it("a kubelet that idles for a minute after a container has stopped misses a deadline", () => {
+  expectNearMiss("stop-in-progress", violationAfterIdling("stop")).toMatchObject({ id: missedDeadlines.stop })
 })

@@ -191,6 +191,25 @@ describe("the trace of an external scheduler", () => {
     expect(boundAfter({}, 300_000)).toContain("it fits a")
   })
 
+  it("may leave a pod waiting until the next flush only if the deleted claim still had its devices", () => {
+    const boundAfter = (lastVersion, wait_ms) =>
+      new ExternalScheduler(["resourceclaims"])
+        .namespace({})
+        .put("deviceclasses", deviceClass)
+        .put("resourceslices", sliceOf([1, 1, 1, 1, 0]))
+        .put("resourceclaims", allocated("db", [0, 2]))
+        .put("resourceclaims", pair("web"))
+        .pod("web", { resourceClaims: podOf("web").spec.resourceClaims })
+        .put("resourceclaims", lastVersion)
+        .drop("resourceclaims", lastVersion)
+        .wait(wait_ms)
+        .bind("web", "a")
+        .check("binds-promptly", 0)
+    expect(boundAfter(allocated("db", [0, 2]), 300_000)).toBe("no-wake-up-for-deleted-claim")
+    expectNearMiss("no-wake-up-for-deleted-claim", boundAfter(allocated("db", [0, 2]), 450_000)).toContain("it fits a")
+    expectNearMiss("no-wake-up-for-deleted-claim", boundAfter(pair("db"), 300_000)).toContain("it fits a")
+  })
+
   it("must reserve a claim on the node before the binding", () => {
     const bound = (trace, nodeName) =>
       trace

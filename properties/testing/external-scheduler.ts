@@ -61,9 +61,13 @@ export class ExternalScheduler {
     return this.put("namespaces", object)
   }
 
-  removeNode(name: string): this {
-    const [, by, event, entity] = this.#commits.drop(0, "nodes", objectOf("Node", name, { spec: {}, status: {} }))
+  drop(resource: string, object: Written): this {
+    const [, by, event, entity] = this.#commits.drop(0, resource, object)
     return this.event(by, { ...event, writer: "kubectl" }, entity)
+  }
+
+  removeNode(name: string): this {
+    return this.drop("nodes", objectOf("Node", name, { spec: {}, status: {} }))
   }
 
   /** Creates a pod. `app` is its label. */
