@@ -55,8 +55,12 @@ const create = (
 ): Effect.Effect<EndpointSlice, ApiError> =>
   sync.write({ verb: "create", resource: "endpointslices" }, client.create("endpointslices", slice))
 
-/** Every update of a terminating pod affects its endpoint. */
+/**
+ * Every update of a terminating pod affects its endpoint. After a new list, `before` can be a namesake of the pod.
+ * Deviates: Kubernetes does not compare the UIDs, and notices a namesake only by one of the other differences.
+ */
 export const hasChanged = (before: Pod, pod: Pod): boolean => pod.metadata.deletionTimestamp !== undefined
+  || before.metadata.uid !== pod.metadata.uid
   || isReady(before) !== isReady(pod) || !equal(before.status.podIPs ?? [], pod.status.podIPs ?? [])
 
 export const ownParts: Omit<Parts, keyof kit.Parts> = {
