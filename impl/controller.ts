@@ -57,6 +57,8 @@ export interface Seen<R extends Resource, W extends Resource, P, M = undefined> 
   readonly object: Objects[R]
   /** The objects that it controls and selects, including the orphans adopted in this sync. */
   readonly owned: ReadonlyArray<Objects[W]>
+  /** The cached objects of the rule's `readsFirst`, from before the sync adopted or released anything. */
+  readonly readFirst: ReadonlyArray<ApiObject>
   readonly view: Informers["Service"]
   readonly wall_ms: number
   /** Whether the sync may create and delete: the result of `Parts.mayAct`. */
@@ -88,6 +90,8 @@ interface RuleOptions<R extends Resource, W extends Resource, P, M> {
   readonly isMember?: (object: Objects[R], owned: Objects[W]) => boolean
   /** A finalizer that is added on adoption and removed on release. */
   readonly finalizer?: string
+  /** A resource that the sync lists at its start. The caches can advance while it adopts or releases objects. */
+  readonly readsFirst?: Resource
   /** Filters the objects to enqueue. `isNew`: the object was added or deleted, or its generation changed. */
   readonly wakes?: (object: Objects[R], isNew: boolean) => boolean
   /** True if the object never needs another sync. */
@@ -256,13 +260,15 @@ class Reconciler<R extends Resource, W extends Resource, P, M> {
   ) {
     const { key, object } = sync
     const expectationsSatisfied = self.#expectations === undefined || self.#parts.mayAct(self.#expectations, key)
+    const { readsFirst } = self.#rule
+    const readFirst = readsFirst === undefined ? [] : [...self.#on.informers.of(readsFirst).values()]
     const owned = yield* self.#claimOwned(sync)
     if (!self.#parts.reconciles(object, owned, self.#on.informers)) return
     const { process } = self.#on
     const began_ms = process.monotonic_ms()
     const seen: Seen<R, W, P, M> = {
       object, owned, expectationsSatisfied, view: self.#on.informers, wall_ms: process.wall_ms(), parts: self.#parts,
-      memory: self.#memory
+      memory: self.#memory, readFirst
     }
     const { act, plan } = self.#rule
     if (act !== undefined) {

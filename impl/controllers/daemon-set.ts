@@ -23,6 +23,7 @@ import { eligibilityOf, isUpdated, newPod, targetOf } from "#impl/controllers/da
 import { recordDecision } from "#impl/controllers/daemon-set/trace-events.ts"
 import { keyOf } from "#model/kinds.ts"
 import * as limits from "#model/limits/controllers/daemon-set.ts"
+import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver, isReady } from "#model/objects/pod/phase.ts"
 import { millisOf } from "#model/objects/time.ts"
@@ -40,8 +41,8 @@ const boundThenOldest = (a: Pod, b: Pod): number => Number(!a.spec.nodeName) - N
   || millisOf(a.metadata.creationTimestamp) - millisOf(b.metadata.creationTimestamp)
   || (a.metadata.name < b.metadata.name ? -1 : 1)
 
-export const censusOf = ({ object: set, owned, view, wall_ms }: SyncInput, hash: string): Census => {
-  const nodes = view.of("nodes")
+export const censusOf = ({ object: set, owned, readFirst, wall_ms }: SyncInput, hash: string): Census => {
+  const nodes = new Map((readFirst as ReadonlyArray<Node>).map((node) => [node.metadata.name, node]))
   const pods = new Map([...nodes.values()].map(({ metadata }) => [metadata.name, [] as ReadonlyArray<Pod>]))
   for (const pod of owned.toSorted(boundThenOldest)) {
     const node = targetOf(pod)
@@ -130,7 +131,7 @@ const act = Effect.fnUntraced(function*(sync: Sync<"daemonsets">, input: SyncInp
 })
 
 export const controller = make<"daemonsets", "pods", OwnParts, BackOff>("daemonset-controller", {
-  queue: "daemonset", of: "daemonsets", owns: "pods", selector: ({ spec }) => spec.selector,
+  queue: "daemonset", of: "daemonsets", owns: "pods", selector: ({ spec }) => spec.selector, readsFirst: "nodes",
   isOver: ({ metadata }) => metadata.deletionTimestamp !== undefined,
   also: {
     controllerrevisions: ownersOfRevision("daemonsets"),

@@ -32,8 +32,7 @@ const statefulSetSync = ({ now, pods, statefulSet }: any): object => {
 }
 
 const daemonSetSync = ({ daemonSet, hash, nodes, now, pods }: any): object => {
-  const view = { of: () => new Map(nodes.map((node: any) => [node.metadata.name, node])) }
-  const census = censusOf({ object: daemonSet, owned: pods, view, wall_ms: millisOf(now) } as any, hash)
+  const census = censusOf({ object: daemonSet, owned: pods, readFirst: nodes, wall_ms: millisOf(now) } as any, hash)
   const backingOff = new Set<string>()
   const managed = manage(census, (node) => !backingOff.has(node) && Boolean(backingOff.add(node)))
   const rolls = managed.create.length + managed.delete.length === 0 && daemonSet.spec.updateStrategy.type !== "OnDelete"
