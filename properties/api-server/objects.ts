@@ -8,6 +8,7 @@ import { at, isObject, ofUpdates, versionOf } from "#properties/api-server/histo
 import { ByActor } from "#properties/framework/by-actor.ts"
 import { mayBePredecessorsStatus, type Reported, retriedByName } from "#properties/controller/reused-names.ts"
 import { always, satisfied, needing, type Property } from "#properties/framework/property.ts"
+import type { Exemption } from "#properties/framework/property/kinds.ts"
 import type { Line } from "#model/events.ts"
 import { definitions } from "#model/kinds/catalogue.ts"
 import { Latest } from "#traces/latest.ts"
@@ -53,6 +54,28 @@ const lostUpdates = always({ id: "api-server.no-lost-update", invariants: [15],
       || `wrote ${key} with the precondition resourceVersion ${expected}; revision ${revision} wrote `
         + (change === undefined ? "nothing" : `${change.key} on ${change.before}`)
   } })
+
+const defaultPhaseStored: Exemption = {
+  name: "default-phase-stored",
+  reason: "Kubernetes stores a new PersistentVolumeClaim without a status, and adds the phase Pending on each read. "
+    + "The first update stores that phase, so it is committed even if a client sees no change."
+}
+
+/** Source of the exemption: PrepareForCreate in pkg/registry/core/persistentvolumeclaim/strategy.go. */
+const noOpWrites: Property = always("api-server.no-op-write-not-committed",
+  "a write that changes nothing is not committed", [16], () => {
+    const updatedClaims = new Set<string>()
+    return ({ event }) => {
+      if (event.type === "object.deleted") updatedClaims.delete((event.object as ApiObject).metadata.uid)
+      if (event.type !== "object.updated") return undefined
+      const object = event.object as ApiObject
+      const isFirstOfPendingClaim = isKind(object, "PersistentVolumeClaim") && object.status.phase === "Pending"
+        && !updatedClaims.has(object.metadata.uid)
+      if (isFirstOfPendingClaim) updatedClaims.add(object.metadata.uid)
+      if (!isUnchanged(object, event.previous as ApiObject)) return satisfied
+      return isFirstOfPendingClaim ? defaultPhaseStored : `${at(event)} was committed without a change`
+    }
+  }, ["object.updated", "object.deleted"], { renewals: "none" })
 
 const preconditions = always({ id: "api-server.delete-honors-uid-precondition", invariants: [19],
   says: "a delete with a UID precondition affects only the object with that UID",
@@ -190,9 +213,7 @@ const controllersOf = ({ object }: { readonly object: unknown }): ReadonlyArray<
 export const objectProperties: ReadonlyArray<Property> = [
   versions,
   lostUpdates,
-  ofUpdates("api-server.no-op-write-not-committed", "a write that changes nothing is not committed",
-    [16], (object, before, event) =>
-      isUnchanged(object, before) ? `${at(event)} was committed without a change` : satisfied),
+  noOpWrites,
   names,
   uids,
   preconditions,
