@@ -219,6 +219,16 @@ describe("the text", () => {
     expect(await printed([web({ nodeSelector: { disk: "ssd" } }), other], ["settle"])).toContain("Remedy")
   })
 
+  it("of a scenario from a snapshot has a remedy for a restored object", async () => {
+    const workload = [...exported.deployment("web", ["n1", "n2"]), exported.budget("web", { minAvailable: 2 })]
+    const directory = newDirectory()
+    exported.writtenList([exported.node("n1"), exported.node("n2"), ...workload], directory)
+    const steps = [{ drain: { node: "n1", background: true } }, "settle"]
+    const scenario = { manifests: "cluster.json", covers: ["all-namespaces"], steps }
+    writeFileSync(join(directory, "s.json"), JSON.stringify(scenario))
+    expect((await inDirectory(directory, "run", "s.json")).stdout).toMatch(/Remedy +Set maxUnavailable: 1/)
+  })
+
   it.each([
     [
       "does not work, because no other node takes the evicted pod",
