@@ -126,7 +126,24 @@ it("a Job that reports no active pods is known only in a recording, soon after a
   expect(reported(20_000, false)).toContain("active, ready and terminating")
 })
 
-it("a DaemonSet's stale count is known only in a recording, if a NoSchedule taint is the last change", () => {
+it("a near miss of no-active-pods-in-backoff: the Job has an outcome, or its status is only late", () => {
+  const labels = { job: "batch" }
+  const spec = { parallelism: 3, backoffLimit: 6, selector: { matchLabels: labels }, template: { spec: {} } }
+  const job = (status) =>
+    objectOf("Job", "batch", { spec, status: { failed: 1, startTime: "2026-01-01T00:00:00Z", ...status } })
+  const pod = (phase) => objectOf("Pod", phase, { status: { phase } }, { labels, ...ownedBy("Job", "batch") })
+  const inBackOff = (status) => new Outcomes({ isRecording: true }).put(0, "jobs", job(status))
+    .put(0, "pods", pod("Running"), pod("Failed"))
+  const reported = (conditions) =>
+    inBackOff({ active: 1 }).put(20_000, "jobs", job({ conditions })).check("job.status-matches-recent-pods")
+  expect(reported([])).toBe("no-active-pods-in-backoff")
+  expect(reported([{ type: "FailureTarget", status: "True" }])).toContain("active, ready and terminating")
+  const late = (active) => inBackOff({ active }).checkUntilEnd("job.status-updated-promptly", 300_000)
+  expect(late(0)).toBe("no-active-pods-in-backoff")
+  expect(late(2)).toContain("status.active")
+})
+
+it("a near miss of taint-not-synced: the DaemonSet has changed since the taint, or is simulated", () => {
   const status = { observedGeneration: 1, desiredNumberScheduled: 1, currentNumberScheduled: 1 }
   const tainted = (at_ms: number, isRecording: boolean) => {
     const outcomes = new Outcomes({ isRecording }).put(0, "nodes", objectOf("Node", "one"))

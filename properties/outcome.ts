@@ -34,7 +34,7 @@ const endStateMonitor: Eventually["make"] = (history, _giveUp, countExemption) =
         // The namespace is not listed once a known defect has exempted its case.
         if (namespace !== undefined && !namespaces.all().includes(namespace)) continue
         if (claim.knownDefect === undefined) return violationOf(claim, namespace?.metadata.uid)
-        countExemption?.({ name: claim.knownDefect })
+        countExemption?.({ name: claim.knownDefect }, [{ kind: "Namespace", name: claim.id }])
       }
       return claims.cases - new Set(unmet.map(({ id }) => id)).size
     }
@@ -50,7 +50,7 @@ const timelineMonitor: Always["make"] = (_history, _giveUp, countExemption) => {
       const claim = claims.violated.shift()!
       if (claims.aborted.has(claim.id)) continue
       if (claim.knownDefect === undefined) return violationOf(claim)
-      countExemption?.({ name: claim.knownDefect })
+      countExemption?.({ name: claim.knownDefect }, [{ kind: "Namespace", name: claim.id }])
     }
     const { event } = line
     if (event.type !== "operation.invoked" || event.operation.type !== "api.session") return undefined

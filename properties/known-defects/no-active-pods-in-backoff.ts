@@ -3,12 +3,13 @@
  * status if a pod is ready.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { keyOf } from "#model/kinds.ts"
 import { podBackOff_ms_max } from "#model/limits/controllers/job.ts"
 import type { Job } from "#model/objects/job.ts"
 import { isActive, isOver, isReady } from "#model/pod/phase.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { sync_ms } from "#properties/framework/history/bounds.ts"
-import { isRunningJob, mostActive } from "#properties/known-defects/causes/jobs.ts"
+import { hasOutcomeCondition, isRunningJob, mostActive } from "#properties/known-defects/causes/jobs.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 
 const hasFailures = ({ status }: Job): boolean =>
@@ -27,7 +28,7 @@ const isInBackOff = ({ at_ms, now: { pods }, origins }: History, job: Job): bool
     .some((pod) => pod.status.phase === "Failed" || hasDeletionTimestamp(pod))
 }
 
-/** True if the Job recently lacked a pod, and the status has the other counts of that moment. */
+/** True if the Job recently lacked a pod while it had others, and the status has the other counts of that moment. */
 const wasShort = (history: History, job: Job, revision: number): boolean => {
   const { uid } = job.metadata
   const { ready = 0, terminating = 0 } = job.status
@@ -40,7 +41,8 @@ const wasShort = (history: History, job: Job, revision: number): boolean => {
     const pods = history.at(recent).pods.by("owner", uid)
     const active = pods.filter(isActive)
     const leaving = pods.filter((pod) => !isActive(pod) && !isOver(pod))
-    return active.length < mostActive(job) && ready === active.filter(isReady).length && terminating === leaving.length
+    const isShort = active.length > 0 && active.length < mostActive(job)
+    return isShort && ready === active.filter(isReady).length && terminating === leaving.length
   })
 }
 
@@ -50,18 +52,28 @@ const delaysMissingPod = (history: History, job: Job): boolean => {
   return isRunningJob(job) && active > 0 && active < mostActive(job) && isInBackOff(history, job)
 }
 
+/** True if the status without active pods is stored, or the API server may have rejected it. */
+const mayHaveReportedNone = ({ now, requests }: History, job: Job): boolean => {
+  if ((job.status.active ?? 0) === 0) return true
+  const pods = now.pods.by("owner", job.metadata.uid)
+  // A recording does not show rejections.
+  if (!requests.hasFaults) return pods.some((pod) => isActive(pod) && isReady(pod))
+  return requests.statusRejected_ms("jobs", keyOf(job)) > -Infinity
+}
+
 const cause = (finding: Finding, history: History): boolean => {
   const job = objectOf(finding, history, "jobs")
-  if (job === undefined) return false
+  // A Job with an outcome creates no pods, so no backoff delays one.
+  if (job === undefined || hasOutcomeCondition(job)) return false
   const write = finding.line && committed(finding.line, "jobs")
-  if (write === undefined) return delaysMissingPod(history, job)
+  if (write === undefined) return delaysMissingPod(history, job) && mayHaveReportedNone(history, job)
   return (job.status.active ?? 0) === 0 && wasShort(history, job, write.revision) && isInBackOff(history, job)
 }
 
 export const noActivePodsInBackOff: KnownDefect = {
   name: "no-active-pods-in-backoff",
   says: "a Job reports no active pods while a backoff delays a missing one",
-  requires: "A pod is missing, and one failed within the longest backoff",
+  requires: "A pod is missing, one failed within the longest backoff, and a status without active pods was sent",
   source: "pkg/controller/job/job_controller.go manageJob",
   upstream: "kubernetes/kubernetes#139428, fixed by kubernetes/kubernetes#139457",
   fixedIn: "1.37",

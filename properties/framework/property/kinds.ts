@@ -3,7 +3,7 @@ import type { Line } from "#model/events.ts"
 import type { InvariantNumber } from "#model/invariants.ts"
 import type { Need } from "#properties/framework/required-events.ts"
 import type { History } from "#properties/framework/history.ts"
-import type { Referent } from "#properties/framework/object-ref.ts"
+import type { ObjectRef, Referent } from "#properties/framework/object-ref.ts"
 import type { Traits } from "#properties/framework/property/traits.ts"
 import type { Mismatch, Violation } from "#properties/framework/property/violation.ts"
 
@@ -75,7 +75,7 @@ export type MonitorResult = Violation | string | number | Exemption | undefined
 /** Reports what a monitor could not decide. It claims nothing afterwards, and the run does not count as held. */
 export type GiveUp = (what: string) => void
 /** Counts one exempted case, where a monitor cannot return the exemption, as in a loop over objects. */
-export type CountExemption = (exemption: Exemption) => void
+export type CountExemption = (exemption: Exemption, objects?: ReadonlyArray<ObjectRef>) => void
 /** Creates a monitor for one run. The history is as of the event being processed, or else the last event. */
 type Make<Monitor> = (history: History, giveUp?: GiveUp, exempted?: CountExemption) => Monitor
 

@@ -240,7 +240,10 @@ const restSection = ({ otherFailures, othersHeld, specUrl }: Conformance): Conte
 const defectsSection = (defects: ReadonlyArray<MetDefect>): Content => {
   const items = defects.map(
     (defect) =>
-      html`${sentence(defect.says)} <span class="muted">${defect.source}; ${plural(defect.count, "case")}</span>`
+      html`${sentence(defect.says)}
+        <span class="muted"
+          >${defect.source}; ${plural(defect.count, "case")}${defect.place && `, as in ${defect.place}`}</span
+        >`
   )
   const introduction = html`<p>
     These occurred. Kubernetes has them too, so they change the verdict only with <code>--strict</code>.

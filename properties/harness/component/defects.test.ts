@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
 import { properties } from "#properties/all.ts"
 import { conformancePage } from "#properties/harness/component/conformance-page.ts"
-import { defectsRemark, ShownDefects, strictFinding } from "#properties/harness/component/defects.ts"
+import { defectsRemark, placeOf, ShownDefects, strictFinding } from "#properties/harness/component/defects.ts"
 
 const counts = (id, exempted) => ({ [id]: { premises: 9, exempted } })
 const converges = "daemon-set.converges"
@@ -35,6 +35,17 @@ it("--strict reports a defect as a violation of its property, with its cases and
     runs: 2,
     message: expect.stringContaining("taint-not-synced occurred in 4 cases")
   })
+})
+
+it("a defect's place is the case that owns its object, or else a run", () => {
+  const exemptedObjects = { "taint-not-synced": [{ kind: "DaemonSet", namespace: "daemon-set-2", name: "web" }] }
+  const run = { replacedCases: { [converges]: { premises: 9, exempted: { "taint-not-synced": 1 }, exemptedObjects } } }
+  const shown = new ShownDefects()
+  shown.addRun(3, { cases: {}, ...run })
+  expect(placeOf("taint-not-synced", shown.all)).toBe("run 3")
+  shown.addRun([{ id: "daemon-set-1" }, { id: "daemon-set-2" }], { cases: {}, ...run })
+  expect(placeOf("taint-not-synced", shown.all)).toBe("case daemon-set-2")
+  expect(placeOf("surge-timer-lost", shown.all)).toBeUndefined()
 })
 
 it("the conformance page marks the requirement as not met, and names the defect", () => {

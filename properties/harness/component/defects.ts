@@ -6,6 +6,8 @@ import type { CaseCounts } from "#properties/harness/engine/check/cases.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { type Finding, findingOf } from "#properties/harness/engine/report/report.ts"
+import type { Case } from "#properties/harness/engine/suite/case.ts"
+import { caseOf } from "#properties/harness/engine/suite/results.ts"
 import { knownDefects } from "#properties/known-defects.ts"
 
 /** One defect as it broke one property. */
@@ -15,7 +17,12 @@ export interface ShownDefect {
   readonly cases: number
   /** The indexes of the runs, in ascending order. Those of the suite have none. */
   readonly runs: ReadonlyArray<number>
+  /** The ids of some of the suite's cases in which it occurred, in ascending order. */
+  readonly suiteCases: ReadonlyArray<string>
 }
+
+/** The index of a generated run, or the cases of a run of the suite. */
+export type RunOrCases = number | ReadonlyArray<Case>
 
 export class ShownDefects {
   readonly #byKey = new Map<string, ShownDefect>()
@@ -25,27 +32,43 @@ export class ShownDefects {
   }
 
   /** In the rest of the cluster, a defect that the simulator has too may be that of a simulated component. */
-  addRun(index: number | undefined, { cases, replacedCases }: Pick<Outcome, "cases" | "replacedCases">): void {
-    this.#add(index, replacedCases, () => true)
-    this.#add(index, cases, ({ isSimulated }) => !isSimulated)
+  addRun(run: RunOrCases, { cases, replacedCases }: Pick<Outcome, "cases" | "replacedCases">): void {
+    this.#add(run, replacedCases, () => true)
+    this.#add(run, cases, ({ isSimulated }) => !isSimulated)
   }
 
-  #add(index: number | undefined, counts: CaseCounts, isOfProgram: (defect: KnownDefect) => boolean): void {
-    for (const [property, { exempted }] of Object.entries(counts)) {
+  #add(run: RunOrCases, counts: CaseCounts, isOfProgram: (defect: KnownDefect) => boolean): void {
+    for (const [property, { exempted, exemptedObjects }] of Object.entries(counts)) {
       for (const defect of knownDefects.filter(isOfProgram)) {
         const added = exempted[defect.name] ?? 0
         if (added === 0) continue
         const key = `${property} ${defect.name}`
-        const { cases = 0, runs = [] } = this.#byKey.get(key) ?? {}
-        const indexes = [...new Set(index === undefined ? runs : [...runs, index])].toSorted((a, b) => a - b)
-        this.#byKey.set(key, { property, defect, cases: cases + added, runs: indexes })
+        const { cases = 0, runs = [], suiteCases = [] } = this.#byKey.get(key) ?? {}
+        const isGenerated = typeof run === "number"
+        const owner = isGenerated ? undefined : caseOf({ objects: exemptedObjects?.[defect.name] ?? [] }, run)
+        this.#byKey.set(key, {
+          property,
+          defect,
+          cases: cases + added,
+          runs: [...new Set(isGenerated ? [...runs, run] : runs)].toSorted((a, b) => a - b),
+          suiteCases: [...new Set(owner === undefined ? suiteCases : [...suiteCases, owner.id])].toSorted()
+        })
       }
     }
   }
 }
 
+/** Names one place in which the program has shown the defect, such as "case job-907f59" or "run 3". */
+export const placeOf = (name: string, shown: ReadonlyArray<ShownDefect>): string | undefined => {
+  const own = shown.filter(({ defect }) => defect.name === name)
+  const [id] = own.flatMap(({ suiteCases }) => suiteCases).toSorted()
+  if (id !== undefined) return `case ${id}`
+  const runs = own.flatMap((one) => one.runs)
+  return runs.length === 0 ? undefined : `run ${Math.min(...runs)}`
+}
+
 /** The violation that --strict reports. The defect's own scenario is its smallest example. */
-export const strictFinding = ({ cases, defect, runs }: ShownDefect, property: Property): Finding => {
+export const strictFinding = ({ cases, defect, runs, suiteCases }: ShownDefect, property: Property): Finding => {
   const { id, invariants, says } = property
   const kind = property.kind === "always" ? "safety" : "liveness"
   const message = `the known defect ${defect.name} occurred in ${plural(cases, "case")}: ${defect.says}`
@@ -56,6 +79,7 @@ export const strictFinding = ({ cases, defect, runs }: ShownDefect, property: Pr
       ["Cause", defect.requires],
       ["Upstream", defect.upstream ?? defect.source],
       ["First run", runs.length === 0 ? "one of the suite" : String(runs[0])],
+      ...suiteCases.slice(0, 1).map((one) => ["Case", one] as const),
       ["Example", packageFile(defect.scenario)]
     ]
   }

@@ -4,7 +4,7 @@ import { addedCounts, count, plural, sumOf, total } from "#properties/harness/en
 import type { Plan } from "#properties/harness/component/campaign.ts"
 import { changesDoubt, changesUndecided, codeFacts } from "#properties/harness/component/code-report.ts"
 import { isAllowed } from "#properties/harness/component/comparison.ts"
-import { defectsRemark, type ShownDefect, strictFinding } from "#properties/harness/component/defects.ts"
+import { defectsRemark, placeOf, type ShownDefect, strictFinding } from "#properties/harness/component/defects.ts"
 import { replacedParts, replacedProperties, replacedReport } from "#properties/harness/external/replaced-report.ts"
 import type { RunRecord, Tally } from "#properties/harness/component/tally.ts"
 import type { CodeCoverage } from "#properties/harness/external/coverage-report.ts"
@@ -199,6 +199,12 @@ const runJson = ({ faults, refusals: _refusals, violations, ...run }: RunRecord)
   violations: violations.map(violationJson)
 })
 
+const metDefects = ({ tally }: Checked): NonNullable<Report["knownDefects"]> =>
+  knownDefectsIn(addedCases([tally.replacedCases.counts(), tally.cases.counts()])).map((defect) => ({
+    ...defect,
+    place: placeOf(defect.name, tally.defects.all)
+  }))
+
 export const componentReport = (checked: Checked, context: ModeContext): Report => {
   const { choice, coverage, plan, tally, wall_ms } = checked
   const findings = [...checked.findings, ...strictFindings(checked), ...waivedFindings(checked)]
@@ -229,7 +235,7 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
     findings,
     ownFailures,
     hasNoJudgedRun: ownFailures.length > 0 && tally.judged === 0,
-    knownDefects: knownDefectsIn(addedCases([replacedCases, cases])),
+    knownDefects: metDefects(checked),
     unmodelled: checked.plan.given?.unmodelled ?? [],
     undecided: [...undecidedOf(checked, context), ...notCompared(checked), ...changesUndecided(coverage), ...undecided],
     opening: [...suiteOpening(suite), ...refusedFacts(runs, context.isVerbose)],

@@ -251,7 +251,7 @@ export class SuiteCampaign {
     const ending = outcome.violations.filter((broken) => broken.kind === "liveness" && !this.#isCounted(broken))
     const own = endingViolations(outcome)
     const { again, results } = judgeRun(cases, { ...outcome, violations: [...counted, ...ending, ...own] })
-    this.#tally.addSuiteRun(outcome)
+    this.#tally.addSuiteRun(outcome, cases)
     if (outcome.violations.length + outcome.own.length === 0) this.#passed.set(turn.name, outcome)
     this.#noteOptional(turn, outcome)
 

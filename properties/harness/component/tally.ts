@@ -8,7 +8,8 @@ import type { Broken } from "#properties/harness/engine/check/violation.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import type { Code } from "#properties/harness/component/code.ts"
 import { type Comparison, comparisons } from "#properties/harness/component/comparison.ts"
-import { ShownDefects } from "#properties/harness/component/defects.ts"
+import { type RunOrCases, ShownDefects } from "#properties/harness/component/defects.ts"
+import type { Case } from "#properties/harness/engine/suite/case.ts"
 import type { Origin } from "#properties/harness/component/inputs.ts"
 import type { Outcome } from "#properties/harness/component/player.ts"
 import type { Claim } from "#properties/harness/engine/report/report.ts"
@@ -124,9 +125,9 @@ export class Tally {
   }
 
   /** Its violations count only through `addCaseFailure`. */
-  addSuiteRun(outcome: Outcome): void {
+  addSuiteRun(outcome: Outcome, cases: ReadonlyArray<Case>): void {
     this.suiteRuns.push(this.#recordOf({ index: this.suiteRuns.length, origin: "suite", about: "" }, outcome))
-    this.#count(outcome, undefined)
+    this.#count(outcome, cases)
   }
 
   addCaseFailure(origin: RunOrigin, broken: Broken, outcome: Outcome, comparison?: Comparison): void {
@@ -140,8 +141,7 @@ export class Tally {
     return { ...origin, ...Struct.omit(outcome, unrecorded), changedBlocks }
   }
 
-  /** `index` is undefined for a run of the suite. */
-  #count(outcome: Outcome, index: number | undefined): void {
+  #count(outcome: Outcome, run: RunOrCases): void {
     const { cases, charts, reached, replacedCases } = outcome
     for (const block of reached.readings.flatMap((reading) => reading.blocks)) this.blocks.add(block)
     for (const violation of outcome.own) {
@@ -150,7 +150,7 @@ export class Tally {
     }
     if (!outcome.isInterrupted && endingViolations(outcome).length === 0) this.judged++
     this.cases.add(cases)
-    this.defects.addRun(index, outcome)
+    this.defects.addRun(run, outcome)
     this.replacedCases.add(replacedCases)
     for (const chart of charts) {
       this.#charts.set(chart.id, { ...chart, premises: chart.premises! + (this.#charts.get(chart.id)?.premises ?? 0) })

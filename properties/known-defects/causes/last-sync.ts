@@ -8,23 +8,31 @@ import type { PossibleViews } from "#properties/framework/history/possible-views
 
 const controllers = { statefulsets: "statefulset-controller", daemonsets: "daemonset-controller" } as const
 
-/** The views since the last change of the owner, of one of its pods, or of the leader. */
-export const viewsSinceLastSync = (
-  { at_ms, holders, now, views }: History,
+/** The time of the last change of the owner, of one of its pods, or of the leader. Each of them causes a sync. */
+export const lastChange_ms = (
+  { at_ms, holders, now }: History,
   of: keyof typeof controllers,
-  { metadata: { uid } }: ApiObject,
-  margin_ms = 0
-): PossibleViews => {
-  let synced_ms = Math.max(
+  { metadata: { uid } }: ApiObject
+): number => {
+  let changed_ms = Math.max(
     now[of].versions(uid).at(-1)!.at_ms,
     holders.of("kube-controller-manager", at_ms)?.since_ms ?? 0
   )
-  for (const pod of now.pods.changedBy("owner", uid, synced_ms)) {
-    synced_ms = Math.max(synced_ms, now.pods.versions(pod).at(-1)?.at_ms ?? 0)
+  for (const pod of now.pods.changedBy("owner", uid, changed_ms)) {
+    changed_ms = Math.max(changed_ms, now.pods.versions(pod).at(-1)?.at_ms ?? 0)
   }
-  return views.between(
-    views.isExternal(controllers[of]) ? "external" : "controller-manager",
-    synced_ms - margin_ms,
-    at_ms
-  )
+  return changed_ms
 }
+
+/** The views since that change. */
+export const viewsSinceLastSync = (
+  history: History,
+  of: keyof typeof controllers,
+  owner: ApiObject,
+  margin_ms = 0
+): PossibleViews =>
+  history.views.between(
+    history.views.isExternal(controllers[of]) ? "external" : "controller-manager",
+    lastChange_ms(history, of, owner) - margin_ms,
+    history.at_ms
+  )

@@ -1,4 +1,5 @@
 /** Counts, for each property, how often its premise was true and how many of those cases were exempted. */
+import type { ObjectRef } from "#properties/framework/object-ref.ts"
 import type { ClockShare } from "#properties/framework/property/kinds.ts"
 
 export interface CaseCount {
@@ -6,6 +7,8 @@ export interface CaseCount {
   readonly premises: number
   /** By the name of the exemption. */
   readonly exempted: Readonly<Record<string, number>>
+  /** Only in a run with a replaced component. By exemption: the objects of one case. A sum of counts has none. */
+  readonly exemptedObjects?: Readonly<Record<string, ReadonlyArray<ObjectRef>>>
   /** Why no case was checked, with the nearest existing name. Absent if a case was checked. */
   readonly whyUnexercised?: string
   /** True if some cases may have held, but the property says that they do not decide it. */

@@ -1,6 +1,7 @@
 /** Evaluates the `eventually` monitors. */
 import type { History } from "#properties/framework/history.ts"
 import { scheduledWork } from "#properties/framework/history/scheduled-work.ts"
+import { type ObjectRef, refsOf } from "#properties/framework/object-ref.ts"
 import type { Exemption, MonitorResult } from "#properties/framework/property.ts"
 import { isViolation } from "#properties/framework/property/violation.ts"
 import type { Findings } from "#properties/harness/engine/check/findings.ts"
@@ -24,10 +25,10 @@ export class EndStates {
    * first violation, so it is asked again without the subject of one that is exempt.
    */
   #holdsUnlessExempt(monitor: Monitor): Exclude<MonitorResult, string> {
-    const hidden = new Map<string, Exemption>()
+    const hidden = new Map<string, readonly [Exemption, ReadonlyArray<ObjectRef>]>()
     const evaluate = (): MonitorResult => {
       monitor.exempted.clear()
-      for (const exemption of hidden.values()) countExemption(monitor, exemption)
+      for (const [exemption, objects] of hidden.values()) countExemption(monitor, exemption, objects)
       return hidden.size === 0 ? monitor.holds() : this.#history.without(new Set(hidden.keys()), monitor.holds)
     }
     let result = evaluate()
@@ -38,7 +39,7 @@ export class EndStates {
       const uid = violation.objects?.[0]?.uid
       if (uid === undefined) return exemption
       if (hidden.has(uid)) return undefined
-      hidden.set(uid, exemption)
+      hidden.set(uid, [exemption, refsOf(violation.objects ?? [])])
       result = evaluate()
     }
     return result

@@ -75,7 +75,10 @@ export class Findings {
     return defects.find((defect) => canOccur(defect, history) && defect.cause?.(finding, history))
   }
 
-  /** A known defect suspends the deadline while its cause is shown, and the deadline then starts again. */
+  /**
+   * A known defect suspends the deadline while its cause is shown, and the deadline then starts again. A program that
+   * is not simulated may lack the defect despite its cause, so the defect is not named while the work is still in time.
+   */
   #specifiedDeadline(monitor: Monitor, obligation: Obligation, now_ms: number, healed_ms: number): Deadline {
     const { byDefect, defects, property } = monitor
     const { exempt = [], field, objects = [] } = obligation
@@ -84,13 +87,14 @@ export class Findings {
     const bounded = obligation.running_ms === undefined ? afterAnyFault(obligation, property) : obligation
     const deadline = deadlineOf(this.#history, bounded, healed_ms, now_ms)
     if (deadline.state === "exempt" || defects.length === 0) return deadline
+    const mayLackDefect = deadline.state === "pending" && !this.#history.requests.isSimulated
     const defect = this.#defectOf(monitor, { id: property.id, objects: refsOf(objects), field, obligation })
     if (defect !== undefined) {
       byDefect.set(keyOfObligation(obligation), { exemption: defect, until_ms: now_ms })
-      return { state: "exempt", exemptions: [defect] }
+      return { state: "exempt", exemptions: mayLackDefect ? deadline.exemptions : [defect] }
     }
     const ended = byDefect.size === 0 ? undefined : byDefect.get(keyOfObligation(obligation))
-    if (ended === undefined) return deadline
+    if (ended === undefined || mayLackDefect) return deadline
     return deadlineOf(this.#history, { ...bounded, exempt: [ended, ...exempt] }, healed_ms, now_ms)
   }
 }

@@ -70,3 +70,33 @@ it("an obligation is not awaited while the cause is shown, and its deadline star
     ["daemonset-controller", "controller-manager", "kubernetes"].flatMap((name) => overdueWithout(name) ?? [])
   ).toEqual([])
 })
+
+it("a program has a defect only if its work is late or stays undone, and the count names the object", () => {
+  const id = "daemon-set.generation-observed"
+  const countAfter = (done_ms) => {
+    const isDue = ({ status }) => status.observedGeneration !== 1
+    const property = leadsTo({ id, says: "is observed", each: "daemonsets", while: isDue, within_ms: 10_000 })
+    const monitors = new Monitors([property], undefined, { isReplacement: true })
+    const commits = new Commits()
+    const old = objectOf("DaemonSet", "agent", {}, { uid: "old", generation: 5 })
+    const reporting = (observedGeneration) => objectOf("DaemonSet", "agent", { status: { observedGeneration } })
+    const lines = lined([
+      [0, "world", { ...started[2], replaced: "daemonset-controller" }],
+      commits.put(0, "daemonsets", old),
+      commits.drop(0, "daemonsets", old),
+      commits.put(0, "daemonsets", reporting(5)),
+      commits.put(done_ms ?? 0, "daemonsets", reporting(1))
+    ])
+    monitors.onEvent(lines.slice(0, -1))
+    expect(monitors.overdue((done_ms ?? 2_000) - 1, 0, "healed")).toBeUndefined()
+    if (done_ms !== undefined) monitors.onEvent(lines.slice(-1))
+    return monitors.cases[id]
+  }
+  expect(countAfter(2_000).exempted).toEqual({})
+  for (const done_ms of [60_000, undefined]) {
+    expect(countAfter(done_ms)).toMatchObject({
+      exempted: { "generation-inherited": 1 },
+      exemptedObjects: { "generation-inherited": [{ name: "agent" }] }
+    })
+  }
+})

@@ -3,6 +3,7 @@ import type { Line } from "#model/events.ts"
 import { internalFailure } from "#properties/harness/engine/check/internal-failures.ts"
 import type { Openings } from "#properties/harness/engine/check/openings.ts"
 import { type Broken, textOf } from "#properties/harness/engine/check/violation.ts"
+import { type ObjectRef, refsOf } from "#properties/framework/object-ref.ts"
 import type { Exemption, MonitorResult, Obligation, Property } from "#properties/framework/property.ts"
 import type { ClockShare, Missed } from "#properties/framework/property/kinds.ts"
 import type { KnownDefect } from "#properties/framework/property/known-defect.ts"
@@ -26,6 +27,8 @@ export interface Monitor {
   /** The cases that held; for `leadsTo`, the obligations that were opened. */
   cases: number
   readonly exempted: Map<string, number>
+  /** By exemption: the objects of one case that it has exempted. */
+  readonly exemptedObjects: Map<string, ReadonlyArray<ObjectRef>>
   /** By obligation: the name of the exemption under which it has been counted. */
   readonly counted: Map<string, string>
   /** For a built-in `leadsTo`: when its obligations were open. */
@@ -35,8 +38,14 @@ export interface Monitor {
   readonly byDefect: Map<string, { readonly exemption: KnownDefect; readonly until_ms: number }>
 }
 
-export const countExemption = ({ exempted }: Monitor, { name }: Exemption): void =>
-  void exempted.set(name, (exempted.get(name) ?? 0) + 1)
+export const countExemption = (
+  { exempted, exemptedObjects }: Monitor,
+  { name }: Exemption,
+  objects?: ReadonlyArray<ObjectRef>
+): void => {
+  exempted.set(name, (exempted.get(name) ?? 0) + 1)
+  if (objects !== undefined) exemptedObjects.set(name, objects)
+}
 
 export const keyOfObligation = ({ entity, seq, since_ms }: Obligation): string => `${entity} ${seq ?? since_ms}`
 
@@ -52,7 +61,24 @@ export const countOnce = (monitor: Monitor, obligation: Obligation, exemption: E
     else exempted.delete(before)
   }
   counted.set(key, exemption.name)
-  countExemption(monitor, exemption)
+  countExemption(monitor, exemption, refsOf(obligation.objects ?? []))
+}
+
+/** A run does not wait for work that a known defect exempts, so that work also counts if it is still undone. */
+export const withUndoneWork = (monitor: Monitor): Monitor => {
+  if (monitor.byDefect.size === 0) return monitor
+  const { byDefect, counted, exempted, exemptedObjects } = monitor
+  const copy = {
+    ...monitor,
+    counted: new Map(counted),
+    exempted: new Map(exempted),
+    exemptedObjects: new Map(exemptedObjects)
+  }
+  for (const obligation of monitor.open()) {
+    const defect = byDefect.get(keyOfObligation(obligation))?.exemption
+    if (defect !== undefined) countOnce(copy, obligation, defect)
+  }
+  return copy
 }
 
 /** A user's monitor need not count the obligations that it opens. The first that is seen shows that it had a case. */

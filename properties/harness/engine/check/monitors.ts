@@ -13,7 +13,7 @@ import { EndStates } from "#properties/harness/engine/check/end-states.ts"
 import { Findings } from "#properties/harness/engine/check/findings.ts"
 import { leftOutBy } from "#properties/harness/engine/check/left-out.ts"
 import {
-  brokenOf, closedOf, countExemption, exceptionFailure, firstObligation, type Monitor
+  brokenOf, closedOf, countExemption, exceptionFailure, firstObligation, type Monitor, withUndoneWork
 } from "#properties/harness/engine/check/monitor.ts"
 import { Obligations, type Phase, type Reporting } from "#properties/harness/engine/check/obligations.ts"
 import { Openings } from "#properties/harness/engine/check/openings.ts"
@@ -24,6 +24,7 @@ import { Subscriptions } from "#properties/harness/engine/check/subscriptions.ts
 import type { Broken, BrokenAt } from "#properties/harness/engine/check/violation.ts"
 import { type Window, windowsOf } from "#properties/harness/engine/check/windows.ts"
 import { History } from "#properties/framework/history.ts"
+import { refsOf } from "#properties/framework/object-ref.ts"
 import type { Coverage } from "#properties/framework/history/coverage.ts"
 import type { Limits } from "#properties/framework/history/limits.ts"
 import { defectsOf } from "#properties/known-defects.ts"
@@ -80,10 +81,11 @@ export class Monitors {
     const monitor: Monitor = { property, index, onEvent: () => undefined, open: () => [], holds: () => undefined,
       isIdle: undefined, missed: undefined, share: undefined, checked_ms: undefined,
       isDone: false, cases: 0, exempted: new Map(), counted: new Map(), defects: defectsOf(property.id),
+      exemptedObjects: new Map(),
       byDefect: new Map(), openings: property.kind === "leadsTo" && isBuiltIn(property) ? new Openings() : undefined }
     for (const part of monitor.defects.flatMap(({ uses = [] }) => uses)) this.#history.part(part)
     const instance = property.make(this.#history, (cause) => this.givenUp.push({ id: property.id, cause }),
-      (exemption) => countExemption(monitor, exemption))
+      (exemption, objects) => countExemption(monitor, exemption, objects))
     const onEvent = typeof instance === "function" ? instance : instance.line?.bind(instance)
     if (property.kind === "leadsTo" && !isBuiltIn(property)) {
       monitor.onEvent = (line) => onEvent?.(line) ?? firstObligation(monitor)
@@ -202,7 +204,7 @@ export class Monitors {
       const exemptions = exemption !== undefined ? [exemption]
         : this.#exempting?.exemptionsOf(monitor.property.id, violation.mismatches) ?? []
       if (exemptions.length === 0) return violation
-      for (const counted of exemptions) countExemption(monitor, counted)
+      for (const counted of exemptions) countExemption(monitor, counted, refsOf(violation.objects ?? []))
     }
     return undefined
   }
@@ -314,8 +316,9 @@ export class Monitors {
 
   /** Omits `sometimes` properties, and those of components that the run did not start. */
   get cases(): CaseCounts {
+    const { hasFaults, isSimulated } = this.#history.requests
     return Object.fromEntries(this.#all.flatMap<[string, CaseCounts[string]]>((monitor) => {
-      const { cases, exempted, property, share } = monitor
+      const { cases, exempted, exemptedObjects, property, share } = isSimulated ? monitor : withUndoneWork(monitor)
       const { id, kind, whyUnexercised } = property
       if (kind === "sometimes" || this.#history.leftOut.has(id)) return []
       const doubt = property.whyUndecided?.(this.#history)
@@ -323,7 +326,9 @@ export class Monitors {
       const unchecked = [...exempted.values()].reduce((a, b) => a + b, 0)
       const premises = kind === "leadsTo" ? Math.max(cases, unchecked) : cases + unchecked
       const clock = share?.()
-      const count = { premises, exempted: Object.fromEntries(exempted), ...clock && clock.faulty_ms > 0 && { clock } }
+      const examples = hasFaults && !isSimulated ? [...exemptedObjects].filter(([name]) => exempted.has(name)) : []
+      const count = { premises, exempted: Object.fromEntries(exempted), ...clock && clock.faulty_ms > 0 && { clock },
+        ...examples.length > 0 && { exemptedObjects: Object.fromEntries(examples) } }
       const why = premises > unchecked ? undefined : whyUnexercised?.(this.#history)
       return [[id, why === undefined ? count : { ...count, whyUnexercised: why }]]
     }))

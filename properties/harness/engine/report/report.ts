@@ -124,6 +124,8 @@ export interface MetDefect {
   readonly source: string
   readonly says: string
   readonly count: number
+  /** A case of a suite, or a run, in which it occurred. */
+  readonly place?: string | undefined
 }
 
 /** Why the command cannot say "held". */

@@ -87,15 +87,19 @@ const idleLines = (claims: ReadonlyArray<Claim>, isVerbose: boolean): ReadonlyAr
   return limited(lines, rows_max, isVerbose)
 }
 
-const defectLine = ({ count: times, name, says, source }: MetDefect): string => {
-  const line = `${name ?? source}, ${plural(times, "time")}: ${says}`
+const defectLabel = ({ name, place, source }: MetDefect): string =>
+  place === undefined ? (name ?? source) : `${name ?? source} in ${place}`
+
+const defectLine = (defect: MetDefect): string => {
+  const { count: times, name, says, source } = defect
+  const line = `${defectLabel(defect)}, ${plural(times, "time")}: ${says}`
   return name === undefined ? line : `${line} (${source})`
 }
 
 /** Without --verbose, one line names the most frequent defects. */
 const defectLines = (defects: ReadonlyArray<MetDefect>, isVerbose: boolean): ReadonlyArray<string> => {
   if (isVerbose || defects.length === 0) return defects.map(defectLine)
-  const names = defects.toSorted((a, b) => b.count - a.count).map(({ name, source }) => name ?? source)
+  const names = defects.toSorted((a, b) => b.count - a.count).map(defectLabel)
   const others = names.length > named_max ? ` and ${count(names.length - named_max)} more` : ""
   return [`${names.slice(0, named_max).join(", ")}${others} (--verbose explains)`]
 }

@@ -36,7 +36,7 @@ export interface PlayedRun {
 }
 
 /** The case of the first object that belongs to one. Undefined if the violation is about no case's object. */
-export const caseOf = ({ objects }: Broken, cases: ReadonlyArray<Case>): Case | undefined => {
+export const caseOf = ({ objects }: Pick<Broken, "objects">, cases: ReadonlyArray<Case>): Case | undefined => {
   if (cases.length === 1) return cases[0]
   const owners = objects.map(({ name, namespace }) => cases.find(({ id }) => (namespace || name).startsWith(id)))
   return owners.find((owner) => owner !== undefined)
