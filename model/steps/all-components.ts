@@ -23,10 +23,11 @@ export const commonSteps: Steps = {
       \`lastTransitionTime\` changes only with its \`status\`.`,
   steps: {
     "common.start": {
-      text: `\`plimsoll check --without NAME -- COMMAND\` starts your command beside a cluster that lacks the
-        component. The variable \`KUBECONFIG\` names a YAML file with one cluster and one user. Connect to its
-        \`server\` with HTTPS, trust its \`certificate-authority-data\`, which is PEM in base64, and send its
-        \`token\` as a bearer token. The server speaks Kubernetes' API in JSON.
+      text: `\`plimsoll check --without NAME -- COMMAND\` starts your command beside a cluster that lacks the component.
+        The variable \`KUBECONFIG\` names a YAML file with one cluster and one user. Connect to its \`server\` with
+        HTTPS, trust its \`certificate-authority-data\`, which is PEM in base64, and send its \`token\` as a bearer
+        token. The server speaks Kubernetes' API in JSON. \`/api/v1\` and \`/apis/GROUP/VERSION\` list its resources,
+        and \`/apis\` its groups. \`/version\` has its release.
 
         Serve all namespaces, and keep running after any failed request. List every resource that you read before you
         write anything, and then sync every subject. Your process may be killed at any moment and started again, so
@@ -60,10 +61,11 @@ GET /api/v1/namespaces/NAMESPACE/pods/NAME`,
         lower resourceVersion, as an integer, is older. Kubernetes calls the awaited creations and deletions
         expectations.
 
-        A failed write is not awaited, and you MAY stop waiting after 5 minutes. Sync again when the watch shows the
-        write, since another client may have undone the reason for it. Apart from such delays, decide from objects that
-        were current at most 3 s before your request. A sync that sends many writes without a break MAY base them all on
-        the objects from which it decided on the first.`,
+        A deletion's response is the object or a Status, and the object may stay as terminating. A failed write is not
+        awaited, and you MAY stop waiting after 5 minutes. Sync again when the watch shows the write, since another
+        client may have undone the reason for it. Apart from such delays, decide from objects that were current at most
+        3 s before your request. A sync that sends many writes without a break MAY base them all on the objects from
+        which it decided on the first.`,
       source: "controller_utils.go SatisfiedExpectations, ExpectCreations, ExpectDeletions"
     },
     "common.retry": {

@@ -7,7 +7,8 @@ export const cloudNodeSteps: Steps = {
     "cloudnode.instance": {
       text: `Sync a Node when it is added or changed. Go on only if it has a taint with the key
         \`node.cloudprovider.kubernetes.io/uninitialized\`. Ask the cloud for the instance with the Node's name, and
-        retry while there is none.`,
+        retry while there is none. On a Node without the taint, Kubernetes only copies the labels with the prefix
+        \`failure-domain.beta.kubernetes.io/\` to those with \`topology.kubernetes.io/\`, which no case checks.`,
       source: "node_controller.go syncNode, getInstanceMetadata",
       rules: ["hasInstance"]
     },
@@ -18,7 +19,9 @@ export const cloudNodeSteps: Steps = {
         - Set \`spec.providerID\` to \`plimsoll:///ZONE/ID\`, unless the Node has one.
         - Set the labels \`node.kubernetes.io/instance-type\` and \`beta.kubernetes.io/instance-type\` to the
           instance's type.
-        - Set the labels \`topology.kubernetes.io/zone\` and \`failure-domain.beta.kubernetes.io/zone\` to its zone.`,
+        - Set the labels \`topology.kubernetes.io/zone\` and \`failure-domain.beta.kubernetes.io/zone\` to its zone.
+
+        Kubernetes also sets the labels of the region, and the Node's addresses, if the cloud reports them.`,
       source: "node_controller.go syncNode, getNodeModifiersFromCloudProvider",
       rules: ["addsInstanceData"],
       work: ["initialization"]

@@ -39,7 +39,7 @@ export const daemonSetSteps: Steps = {
         otherwise old. The next number is the highest \`revision\` of the old ones plus 1, or 1 without any.
 
         - Without an equal revision, create the current one.
-        - With several, the one with the highest number is current. Patch its hash into the label of each of your pods
+        - With several, any one with the highest number is current. Patch its hash into the label of each of your pods
           that has another hash or none, even a pod of an old revision. Then delete the other equal revisions.
         - If the current revision's \`revision\` is below the next number, as after a rollback, update it to that
           number.`,
@@ -53,9 +53,10 @@ export const daemonSetSteps: Steps = {
 
         Its name is \`DAEMONSET-HASH\`. The hash MAY be any short function of the template and of
         \`status.collisionCount\`, but depends on nothing else. If the creation gets 409 AlreadyExists, GET that
-        revision, and use it if it is equal, even if it is not yours. Otherwise GET the DaemonSet. If its collision
-        count is the one from which you computed the hash, write that count plus 1 to the status. Then fail the sync,
-        whether you have written the count or not. The count is absent until the first collision.`,
+        revision, and use it if it is equal, even if it is not yours. Its label then gives the hash. Otherwise GET the
+        DaemonSet. If its collision count is the one from which you computed the hash, write that count plus 1 to the
+        status. Then fail the sync, whether you have written the count or not. The count is absent until the first
+        collision.`,
       example: `metadata:
   name: web-7c9d5f6b8
   labels: {app: web, controller-revision-hash: 7c9d5f6b8}
@@ -103,10 +104,10 @@ data:
       work: ["creation", "deletion"]
     },
     "ds.manage.failed": {
-      text: `Delete a live pod that has Succeeded at once. Delete the first Failed pod of a node at once too. After
-        each deletion of a Failed pod, wait before the next one on that node: 1 s at first, and then twice as long
+      text: `Delete a live pod that has Succeeded at once. Delete the first Failed pod of a node at once too. After each
+        such deletion, even one that fails, wait before the next one on that node: 1 s at first, and then twice as long
         each time, up to 15 minutes. Set a timer. This back-off begins again with each new
-        \`status.observedGeneration\`.`,
+        \`status.observedGeneration\`, and after 30 minutes without a deletion.`,
       source: "daemon_controller.go podsShouldBeOnNode, failedPodsBackoffKey",
       rules: ["deletesFinishedPod"],
       work: ["failure"],
@@ -157,8 +158,8 @@ tolerations:
         - If an outdated pod is beside an updated one that is available, delete the outdated one.
         - If an outdated pod is alone and not available, create a new pod beside it at once. If its node is not
           eligible, delete it instead.
-        - If it is alone and available on an eligible node, create a new pod beside it, on as many nodes as
-          \`maxSurge\` exceeds the surging ones.
+        - If it is alone and available on an eligible node, create a new pod beside it, on as many nodes as \`maxSurge\`
+          exceeds the surging ones. The nodes of the item before do not count as surging in this sync.
         - If it is alone and available on a node that is not eligible, delete it, but only as many as the nodes with
           an available pod exceed the eligible nodes.
 
@@ -170,13 +171,15 @@ tolerations:
     "ds.history": {
       text: `If there are more old revisions than \`spec.revisionHistoryLimit\`, delete the excess, from the lowest
         number up. Skip a revision whose hash one of your pods has, even a finished and terminating pod. Such a revision
-        still counts towards the limit. Skip this step if a creation or a deletion of a pod has failed.`,
+        still counts towards the limit, and so does a terminating one. Skip this step if a creation or a deletion of a
+        pod has failed.`,
       source: "update.go cleanupHistory",
       properties: ["daemon-set.history-limited"]
     },
     "ds.status": {
-      text: `Write the status if it differs, even after a failed creation or deletion of a pod. Write none if
-        \`ds.revision\` has failed. The status counts nodes, from your view before this sync's writes:
+      text: `Write the status if it differs, even if \`ds.manage\`, \`ds.update\` or \`ds.history\` has failed. Write
+        none if \`ds.adopt\` or \`ds.revision\` has failed. The status counts nodes, from your view before this sync's
+        writes:
 
         - \`desiredNumberScheduled\` counts the eligible nodes, and \`currentNumberScheduled\` those of them with a
           pod, even a terminating one.

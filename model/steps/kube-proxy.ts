@@ -18,17 +18,18 @@ export const kubeProxySteps: Steps = {
     "proxy.services": {
       text: `Skip a Service that has no cluster IP, has the type ExternalName, or has the label
         \`service.kubernetes.io/service-proxy-name\`. For each \`port\` of any other, match its cluster IP with that
-        port, and its \`nodePort\` on the node's addresses. With the \`sessionAffinity\` ClientIP, keep a client at
-        its endpoint for \`timeoutSeconds\`, which outcomes call \`affinity_s\`.`,
+        port, and its \`nodePort\` on the node's addresses. Kubernetes treats \`externalIPs\` and a load balancer's
+        addresses like the node port, which no case checks. With the \`sessionAffinity\` ClientIP, keep a client at its
+        endpoint for \`timeoutSeconds\`, which outcomes call \`affinity_s\`.`,
       source: "pkg/proxy/util/utils.go ShouldSkipService; serviceport.go newBaseServiceInfo",
       rules: ["coversEachPort", "hasNoOtherRule", "matchesFrontend"]
     },
     "proxy.endpoints": {
-      text: `A port's endpoints are those of the IPv4 slices that have the Service's name in the label
-        \`kubernetes.io/service-name\`, lack the label \`service.kubernetes.io/headless\`, and have a port with the
-        same name and protocol. An endpoint is its first address with that port's number. An absent \`ready\` or
-        \`serving\` is true, and an absent \`terminating\` is false. If it is listed twice, an entry that is not
-        terminating wins.`,
+      text: `A port's endpoints are those of the IPv4 slices of the Service's namespace that have the Service's name in
+        the label \`kubernetes.io/service-name\`, lack the label \`service.kubernetes.io/headless\`, and have a port
+        with a number, and with the same name and protocol. An endpoint is its first address with that port's number. An
+        absent \`ready\` or \`serving\` is true, and an absent \`terminating\` is false. If it is listed twice, an entry
+        that is not terminating wins.`,
       source: "endpointslicecache.go endpointInfoByServicePort, addEndpoints"
     },
     "proxy.choose": {
@@ -47,13 +48,15 @@ export const kubeProxySteps: Steps = {
         \`hints.forNodes\`, and one names your node, take those that do. Otherwise, if every ready endpoint has
         \`hints.forZones\`, and one names your zone, take those that do. Your zone is your Node's label
         \`topology.kubernetes.io/zone\`. Follow its changes, and keep the last one if the Node is deleted.`,
+      releases: "From 1.37 on, the proxy exits if its Node is deleted or changes its addresses.",
       source: "topology.go topologyModeFromHints, availableForTopology"
     },
     "proxy.health": {
       text: `For a Service of the type LoadBalancer with the \`externalTrafficPolicy\` Local, answer on its
-        \`healthCheckNodePort\` with the number of distinct addresses of its ready local endpoints, which outcomes
-        call \`healthyEndpoints\`. The answer is healthy if that is positive.`,
-      source: "endpointschangetracker.go LocalReadyEndpoints",
+        \`healthCheckNodePort\` with the number of distinct addresses of its ready local endpoints, which outcomes call
+        \`healthyEndpoints\`. The status code is 200 if that is positive and the proxy's own syncs are not overdue, and
+        otherwise 503.`,
+      source: "endpointschangetracker.go LocalReadyEndpoints; pkg/proxy/healthcheck/service_health.go ServeHTTP",
       rules: ["reportsLocalEndpoints"]
     }
   }

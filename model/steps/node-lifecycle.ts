@@ -10,26 +10,30 @@ export const nodeLifecycleSteps: Steps = {
   steps: {
     "node.heartbeat": {
       text: `Make a pass over all Nodes every 5 s. Note on your own clock when you first saw each Node, and when you
-        last saw a heartbeat: a change of the \`lastHeartbeatTime\` of its condition Ready, or a first or later
-        \`spec.renewTime\` in the Lease with its name. A Node is silent once 50 s have passed since then. A Node
-        without a condition Ready is silent 60 s after its creation or its last heartbeat.`,
-      releases: "From 1.37 on, GET the Lease before you take a Node as silent, in case your watch is stale.",
+        last saw a heartbeat: the appearance or removal of its condition Ready, a change of that condition's
+        \`lastHeartbeatTime\`, or a first or later \`spec.renewTime\` in the Lease with its name. A Node is silent once
+        50 s have passed since then. A Node without a condition Ready is silent 60 s after its creation or its last
+        heartbeat.`,
+      releases: `From 1.37 on, GET the Lease before you take a Node as silent. If it is not the version that you have
+        seen, take no Node as silent until your watch has caught up.`,
       source: "node_lifecycle_controller.go monitorNodeHealth, tryUpdateNodeHealth"
     },
     "node.unknown": {
-      text: `In a silent Node's status, set the conditions Ready, MemoryPressure, DiskPressure and PIDPressure to
-        Unknown, with the reason NodeStatusUnknown and the message \`Kubelet stopped posting node status.\` Keep their
-        \`lastHeartbeatTime\`, and the rest of the status. Append a missing one, in that order, with the reason
-        NodeStatusNeverUpdated, the message \`Kubelet never posted node status.\`, and the Node's
-        \`creationTimestamp\` as its \`lastHeartbeatTime\`.`,
+      text: `Write nothing for a silent Node whose condition Ready is Unknown already. In any other silent Node's
+        status, set those of the conditions Ready, MemoryPressure, DiskPressure and PIDPressure that are not Unknown to
+        that status, with the reason NodeStatusUnknown and the message \`Kubelet stopped posting node status.\` Keep
+        their \`lastHeartbeatTime\`, and the rest of the status. Append a missing one, in that order, with the reason
+        NodeStatusNeverUpdated, the message \`Kubelet never posted node status.\`, and the Node's \`creationTimestamp\`
+        as its \`lastHeartbeatTime\`.`,
       source: "node_lifecycle_controller.go tryUpdateNodeHealth",
       rules: ["marksSilentNode"],
       work: ["marking"]
     },
     "node.pods": {
-      text: `When a Node's condition Ready stops being True, set the condition Ready of each of its pods to False, and
-        change no other. Do the same for a pod that is bound to such a Node later, and for the pods that you find at
-        the start. Retry until it has succeeded.`,
+      text: `When a Node's condition Ready stops being True, set the condition Ready to False in each of its pods that
+        has one, and change no other. Do the same for a pod that is bound to such a Node later, and for the pods that
+        you find at the start. Kubernetes can miss the latter, which is the known defect pod-marking-lost. Retry until
+        it has succeeded.`,
       source: "pkg/controller/util/node/controller_utils.go MarkPodsNotReady; node_lifecycle_controller.go processPod",
       rules: ["marksPodOfUnreadyNode"],
       work: ["podMarking"]
@@ -42,15 +46,19 @@ export const nodeLifecycleSteps: Steps = {
         - \`node.kubernetes.io/memory-pressure\`, \`node.kubernetes.io/disk-pressure\`,
           \`node.kubernetes.io/pid-pressure\` and \`node.kubernetes.io/network-unavailable\`, if the condition
           MemoryPressure, DiskPressure, PIDPressure or NetworkUnavailable is True.
-        - \`node.kubernetes.io/unschedulable\` if \`spec.unschedulable\` is true.`,
+        - \`node.kubernetes.io/unschedulable\` if \`spec.unschedulable\` is true.
+
+        Kubernetes also copies the labels \`kubernetes.io/os\` and \`kubernetes.io/arch\` to their forms with the prefix
+        \`beta.\`, which no case checks.`,
       source: "node_lifecycle_controller.go doNoScheduleTaintingPass",
       rules: ["followsConditions"],
       work: ["mirroring"]
     },
     "node.no-execute": {
-      text: `A Node needs the NoExecute taint \`not-ready\` if Ready is False, and \`unreachable\` if it is Unknown.
-        If it has the other of the two, swap them at once. If it has neither, queue it in its zone, and add the taint
-        when the zone's rate allows. Remove both from a Node that is Ready, and take it out of the queue.`,
+      text: `A Node needs the NoExecute taint \`not-ready\` if Ready is False, and \`unreachable\` if it is Unknown. If
+        it has the other of the two, swap them at once. If it has neither, queue it in its zone, and add the taint when
+        the zone's rate allows. Remove both from a Node that is Ready, and take it out of the queue. You MAY also remove
+        both from a Node that you see for the first time, as Kubernetes does. It is then queued again if it needs one.`,
       source: "node_lifecycle_controller.go processTaintBaseEviction, doNoExecuteTaintingPass, markNodeAsReachable",
       rules: ["addsOneEvictingTaint", "addsMatchingTaint", "keepsMatchingTaint"],
       work: ["untainting"]
@@ -77,10 +85,10 @@ export const nodeLifecycleSteps: Steps = {
 
         - If a taint has no toleration, evict the pod at once.
         - Otherwise, if any of those tolerations has \`tolerationSeconds\`, evict the pod after the least of them. A
-          negative one is 0. The time counts from when you first saw the taint on the pod's Node, not from
-          \`timeAdded\`, and a running timer is not started again.
-        - Otherwise, or if the taints, the Node or the pod are gone, cancel the timer. A namesake of the pod has its
-          own.`,
+          negative one is 0. The time counts from when you first saw the pod on a Node with such a taint, not from
+          \`timeAdded\`. A running timer keeps its end, even if that least time changes.
+        - Otherwise, or if the taints or the pod are gone, cancel the timer. A namesake of the pod has its own. If the
+          Node is deleted, you MAY let the timer run, as Kubernetes does.`,
       source: "pkg/controller/tainteviction/taint_eviction.go processPodOnNode, getMinTolerationTime, handleNodeUpdate",
       rules: ["hasExpired"],
       work: ["eviction"]
@@ -88,7 +96,8 @@ export const nodeLifecycleSteps: Steps = {
     "node.evict.delete": {
       text: `To evict a pod, first give it the condition DisruptionTarget with the status True, the reason
         DeletionByTaintManager and the message \`Taint manager: deleting due to NoExecute taint\`. Then delete it with
-        its own grace period. No PodDisruptionBudget applies.`,
+        its own grace period. No PodDisruptionBudget applies. Retry after a failure. Kubernetes gives up after five
+        attempts, which is the known defect eviction-abandoned.`,
       source: "pkg/controller/tainteviction/taint_eviction.go addConditionAndDeletePod",
       rules: ["marksExpiredPod", "deletesMarkedPod"]
     }

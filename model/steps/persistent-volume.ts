@@ -11,8 +11,9 @@ export const persistentVolumeSteps: Steps = {
       completed if its \`annotations\` have \`pv.kubernetes.io/bind-completed\`.
     - A volume is reserved for a PVC if its \`spec.claimRef\` has the PVC's \`namespace\` and \`name\`, and its
       \`uid\` or none.
-    - A volume suits a PVC if it is not terminating, has at least the requested \`storage\` and \`accessModes\`, and
-      has the same \`volumeMode\` and \`volumeAttributesClassName\`.`,
+    - A volume suits a PVC if it is not terminating, has at least the requested \`storage\` and \`accessModes\`, and has
+      the same \`volumeMode\` and \`volumeAttributesClassName\`. \`sched.filter.resources\` gives the form of a
+      quantity.`,
   steps: {
     "pv.sync": {
       text: `Sync a PVC or a volume when it changes, and when its partner is deleted. Sync all of them every 15 s, so
@@ -35,8 +36,8 @@ export const persistentVolumeSteps: Steps = {
     "pv.bind": {
       text: `Bind them in four writes, and skip each one that would change nothing:
 
-        - Set the volume's \`claimRef\` to the PVC, with its uid. If it had no \`claimRef\`, add the annotation
-          \`pv.kubernetes.io/bound-by-controller: "yes"\`.
+        - Set the volume's \`claimRef\` to the PVC, with its \`kind\`, \`apiVersion\`, \`namespace\`, \`name\` and
+          \`uid\`. If it had no \`claimRef\`, add the annotation \`pv.kubernetes.io/bound-by-controller: "yes"\`.
         - Set the volume's \`status.phase\` to Bound.
         - Set the PVC's \`spec.volumeName\`, and \`pv.kubernetes.io/bind-completed: "yes"\`. If it had no
           \`volumeName\`, add \`bound-by-controller\` to it too.
@@ -49,12 +50,14 @@ export const persistentVolumeSteps: Steps = {
     "pv.provision": {
       text: `Without a volume, the PVC's phase is Pending, and its status has neither \`accessModes\` nor \`capacity\`.
         If it names no volume and has no class, not even an empty one, set \`spec.storageClassName\` to the youngest
-        StorageClass with the annotation \`storageclass.kubernetes.io/is-default-class: "true"\`, if there is one.
+        StorageClass with the annotation \`storageclass.kubernetes.io/is-default-class: "true"\`, if there is one. Of
+        equally young ones, take the lowest name. The next sync then chooses again.
 
         If it names no volume and its StorageClass exists, ask for provisioning: set its annotations
         \`volume.kubernetes.io/storage-provisioner\` and \`volume.beta.kubernetes.io/storage-provisioner\` to the
-        class's \`provisioner\`. A delayed PVC first needs the scheduler's annotation
-        \`volume.kubernetes.io/selected-node\`. The provisioner then creates a reserved volume.`,
+        class's \`provisioner\`. Do not ask a provisioner with the prefix \`kubernetes.io/\`, which is built in. A
+        delayed PVC first needs the scheduler's annotation \`volume.kubernetes.io/selected-node\`. The provisioner then
+        creates a reserved volume.`,
       source: `pv_controller.go assignDefaultStorageClass, provisionClaimOperationExternal; pv_controller_base.go
         setClaimProvisioner`,
       rules: ["assignsDefaultClass", "requestsVolume", "reportsPending"],
@@ -77,7 +80,7 @@ export const persistentVolumeSteps: Steps = {
         - The PVC names no volume yet: sync the PVC, unless their volume modes differ.
         - The PVC names this volume: Bound.
         - The PVC names another volume, and this one has the policy Delete and the annotation
-          \`pv.kubernetes.io/provisioned-by\`: Released.
+          \`pv.kubernetes.io/provisioned-by\`: Released, unless it is Failed.
         - Otherwise unbind it, which makes it Available. With \`bound-by-controller\`, remove that annotation and the
           \`claimRef\`. Without it, remove only the uid of the \`claimRef\`.`,
       source: "pv_controller.go syncVolume, unbindVolume, reclaimVolume",

@@ -7,10 +7,12 @@ export const resourceQuotaSteps: Steps = {
     objects of its namespace.`,
   steps: {
     "quota.sync": {
-      text: `Sync a quota when it is added or its \`spec.hard\` changes. Sync the quotas that count an object when it
-        is removed, when a pod finishes or enters or leaves a scope, and when a Service changes its type. Sync every
-        quota every 5 minutes. Find the custom resources by discovery every 30 s.`,
-      source: "resource_quota_controller.go NewController, replenishQuota, Sync",
+      text: `Sync a quota when it is added or its \`spec.hard\` changes. Sync the quotas that count an object when it is
+        removed, when a pod finishes, gets an \`activeDeadlineSeconds\` or is resized, when a Service changes its type,
+        and when a PVC changes its allocated storage or its classes of volume attributes. Sync every quota every 5
+        minutes. Find the custom resources by discovery every 30 s.`,
+      source: `resource_quota_controller.go NewController, replenishQuota, Sync; pkg/quota/v1/install/update_filter.go
+        DefaultUpdateFilter`,
       work: ["expiry"]
     },
     "quota.scopes": {
@@ -39,13 +41,18 @@ export const resourceQuotaSteps: Steps = {
           resource after \`requests.\`, are the sum of the counting pods' requests, as \`sched.filter.resources\`
           computes them. \`limits.cpu\`, \`limits.memory\` and \`limits.ephemeral-storage\` are the same for the
           limits.
-        - \`requests.storage\` is the sum over the PVCs of the larger of the requested and the allocated storage. The
-          prefix \`CLASS.storageclass.storage.k8s.io/\` restricts that and \`persistentvolumeclaims\` to one class.
+        - \`requests.storage\` is the sum over the PVCs of the larger of the requested and the allocated storage, each
+          rounded up to whole bytes. The prefix \`CLASS.storageclass.storage.k8s.io/\` restricts that and
+          \`persistentvolumeclaims\` to one class.
         - \`services.loadbalancers\` counts the Services of that type. \`services.nodeports\` counts the ports of the
-          Services of the types NodePort and LoadBalancer. With \`allocateLoadBalancerNodePorts: false\`, only the
-          ports that have a \`nodePort\` count.`,
+          Services of the types NodePort and LoadBalancer. With \`allocateLoadBalancerNodePorts: false\`, only the ports
+          that have a \`nodePort\` count.
+        - \`CLASS.deviceclass.resource.k8s.io/devices\` is the number of devices of that class that the ResourceClaims
+          request. The \`allocationMode\` All counts as 32. Of a request's alternatives, the largest of each class
+          counts.`,
       source: `pkg/quota/v1/evaluator/core/pods.go PodUsageFunc, QuotaV1Pod; pkg/quota/v1/evaluator/core/services.go
-        Usage; pkg/quota/v1/evaluator/core/persistent_volume_claims.go Usage`,
+        Usage; pkg/quota/v1/evaluator/core/persistent_volume_claims.go Usage;
+        pkg/quota/v1/evaluator/core/resource_claims.go Usage`,
       work: ["usage"]
     },
     "quota.status": {

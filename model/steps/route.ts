@@ -5,9 +5,9 @@ export const routeSteps: Steps = {
   directory: "staging/src/k8s.io/cloud-provider/controllers/route",
   steps: {
     "route.delete": {
-      text: `Every 10 s, call \`listRoutes\`. Delete each route whose \`range\` is not the \`spec.podCIDR\` of the
-        Node that it names.`,
-      source: "route_controller.go reconcileNodeRoutes, reconcile",
+      text: `Every 10 s, call \`listRoutes\`. Delete each route whose Node is gone, or whose \`range\` is not the
+        \`spec.podCIDR\` of its Node. Leave a route alone if its range is outside the cluster's CIDR.`,
+      source: "route_controller.go reconcileNodeRoutes, reconcile, isResponsibleForRoute",
       rules: ["deletesStaleRoute"],
       work: ["deletion"]
     },
@@ -19,9 +19,10 @@ export const routeSteps: Steps = {
       work: ["creation"]
     },
     "route.report": {
-      text: `Set each such Node's condition NetworkUnavailable, if it differs. With a route it is False, with the
-        reason RouteCreated and the message \`RouteController created a route\`. After a failed creation it is True,
-        with NoRouteCreated and \`RouteController failed to create a route\`.`,
+      text: `Set each such Node's condition NetworkUnavailable, if its status or its reason differs. With a route it is
+        False, with the reason RouteCreated and the message \`RouteController created a route\`. After a failed creation
+        it is True, with NoRouteCreated and \`RouteController failed to create a route\`.`,
+      releases: "Before 1.36, only a different status causes a write.",
       source: "route_controller.go updateNetworkingCondition",
       rules: ["reportsRoute"],
       work: ["report"]

@@ -28,6 +28,8 @@ export const schedulerSteps: Steps = {
     "sched.filter": {
       text: `A pod fits on a Node that exists and passes all of the following filters. No filter reads a Node's
         conditions. In a cluster of more than 100 nodes you MAY stop once you have found 100 that fit.`,
+      releases: `From 1.36 on, a further filter compares the features that a pod needs with the Node's
+        \`status.declaredFeatures\`. No case needs it.`,
       source: "schedule_one.go findNodesThatFitPod",
       rules: ["nodeExists"]
     },
@@ -60,10 +62,12 @@ export const schedulerSteps: Steps = {
         - The sum over its containers and its sidecars.
         - The largest sum of one other init container and the sidecars before it.
 
-        A request in the pod's own \`spec.resources\` replaces these two. Limits do not count, but the API server has
-        already copied them to absent requests. Round each quantity up: \`cpu\` to thousandths, and all else to whole
-        units. The suffixes are n, u, m, k, M, G, T, P and E, and Ki to Ei for the powers of 1,024, or an exponent as
-        in \`5e9\`.`,
+        A request in the pod's own \`spec.resources\` replaces these two for that resource. Limits do not count, but the
+        API server has already copied them to absent requests. Round each quantity up: \`cpu\` to thousandths, and all
+        else to whole units. The suffixes are n, u, m, k, M, G, T, P and E, and Ki to Ei for the powers of 1,024, or an
+        exponent as in \`5e9\`.`,
+      releases: `From 1.36 on, devices can meet a request for an extended resource that the Node lacks and that a
+        DeviceClass names. No case needs that.`,
       source: "pkg/scheduler/framework/plugins/noderesources/fit.go fitsRequest, computePodResourceRequest",
       rules: ["hasCapacity"]
     },
@@ -107,9 +111,9 @@ export const schedulerSteps: Steps = {
       rules: ["respectsSpread"]
     },
     "sched.filter.volumes": {
-      text: `Each PersistentVolumeClaim (PVC) of the pod exists and is not terminating. That of an ephemeral volume is
-        named \`POD-VOLUME\`, and has the pod as its controller. Each is bound, with a \`volumeName\` and the
-        annotation \`pv.kubernetes.io/bind-completed\`, or else is left to the next step.
+      text: `Each PersistentVolumeClaim (PVC) of the pod exists, is not terminating, and does not have the phase Lost.
+        That of an ephemeral volume is named \`POD-VOLUME\`, and has the pod as its controller. Each is bound, with a
+        \`volumeName\` and the annotation \`pv.kubernetes.io/bind-completed\`, or else is left to the next step.
 
         - The volume of a bound PVC exists, and its \`nodeAffinity\` matches the Node's labels.
         - If that volume has a label for a zone or a region, the Node's label is among its values, which \`__\`
@@ -118,8 +122,10 @@ export const schedulerSteps: Steps = {
           ignored.
         - No other pod that counts on a node uses a ReadWriteOncePod PVC of the pod.
         - For each CSI driver to which the pod adds a volume, the distinct volumes of the Node's pods and
-          VolumeAttachments stay within the \`allocatable.count\` in its CSINode. An unbound PVC counts for the
-          provisioner of its StorageClass. A missing CSINode sets no limit.`,
+          VolumeAttachments stay within the \`allocatable.count\` in its CSINode. A volume is known by its driver and
+          its \`volumeHandle\`. An unbound PVC counts for the provisioner of its StorageClass. A missing CSINode sets no
+          limit. You MAY count a volume of the pod twice if it has a VolumeAttachment there and no other pod, as
+          Kubernetes does.`,
       source: `pkg/scheduler/framework/plugins/volumebinding/volume_binding.go PreFilter;
         pkg/scheduler/framework/plugins/volumezone/volume_zone.go Filter;
         pkg/scheduler/framework/plugins/volumerestrictions/volume_restrictions.go Filter;
@@ -128,9 +134,11 @@ export const schedulerSteps: Steps = {
     },
     "sched.filter.unbound": {
       text: `An unbound PVC must name no volume, and its StorageClass must have the \`volumeBindingMode\`
-        WaitForFirstConsumer. If it has the annotation \`volume.kubernetes.io/selected-node\`, only that node fits.
-        Otherwise, from the smallest PVC up, choose for each another volume as \`pv.choose\` would if it were not
-        delayed, among those whose \`nodeAffinity\` matches the Node.
+        WaitForFirstConsumer. If it has the annotation \`volume.kubernetes.io/selected-node\`, only that node fits, and
+        you choose no volume for it. Otherwise, from the smallest PVC up, choose for each another volume whose
+        \`nodeAffinity\` matches the Node, among those that \`pv.choose\` would consider if it were not delayed. If one
+        of those is reserved for the PVC, only that one will do. Otherwise take the smallest, whatever further access
+        modes it has.
 
         Without such a volume, the class must have another provisioner than \`kubernetes.io/no-provisioner\`, and its
         \`allowedTopologies\` must match the Node. If the provisioner's CSIDriver has \`storageCapacity\`, one
@@ -141,9 +149,10 @@ export const schedulerSteps: Steps = {
     },
     "sched.filter.devices": {
       text: `Each ResourceClaim of the pod exists and is not terminating. \`claim.create\` says how a pod names a
-        generated one. If a claim has an allocation, its \`nodeSelector\` must match the Node. For all the other
-        claims together, find devices for each of \`spec.devices.requests\`, and go back on a choice if a later
-        request needs it:
+        generated one. If a claim has an allocation, its \`nodeSelector\` must match the Node. The pod waits while you
+        have allocated one of its claims for another pod, and have not written that yet. For all the other claims
+        together, find devices for each of \`spec.devices.requests\`, and go back on a choice if a later request needs
+        it:
 
         - A ResourceSlice offers its devices to the Node by \`nodeName\`, \`nodeSelector\` or \`allNodes\`. Only the
           highest generation of a driver's pool counts. It must have \`resourceSliceCount\` slices, and list no device
@@ -159,11 +168,13 @@ export const schedulerSteps: Steps = {
         - The devices of the requests to which a \`matchAttribute\` constraint applies have that attribute, with one
           type and value. A constraint applies to the requests that it names and their alternatives, or to all.
 
-        Leave the pod unbound if a selector fails to evaluate, or if All meets an incomplete or invalid pool. If the
-        pod fits nowhere, remove the allocation of a claim whose \`nodeSelector\` has excluded a Node, and which has no
-        other consumer.`,
+        Leave the pod unbound if a selector fails to evaluate, or if All meets an incomplete or invalid pool. If the pod
+        fits nowhere, remove the \`allocation\` and the \`reservedFor\` of one claim that has no other consumer, and
+        whose \`nodeSelector\` has excluded a Node that passes the other filters. Then go on with \`sched.preempt\`.`,
+      releases: `From 1.36 on, Kubernetes also applies the taints, shared counters, consumable capacity and binding
+        conditions of devices. No case has them.`,
       source: `pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go PreFilter, Filter, PostFilter;
-        staging/src/k8s.io/dynamic-resource-allocation/structured/internal/stable/allocator_stable.go Allocate`,
+        staging/src/k8s.io/dynamic-resource-allocation/structured/internal/incubating/allocator_incubating.go Allocate`,
       rules: ["areOffered", "areFree", "areSelected", "haveCounts", "matchAttributes", "isOwnClaim"]
     },
     "sched.filter.nominated": {
@@ -175,7 +186,9 @@ export const schedulerSteps: Steps = {
     },
     "sched.alternatives": {
       text: `If the pod's claims have requests with \`firstAvailable\`, prefer the Nodes that can meet the earlier
-        alternatives. Kubernetes adds this to the scores of the next step, with the weight 2.`,
+        alternatives. Each such request gives 8 for its first alternative, 7 for its second, and so on. Kubernetes
+        scales the sums so that the highest is 100, and adds that to the scores of the next step, with the weight 2.`,
+      releases: "Before 1.35, no Node is preferred for this reason.",
       source: "pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go Score, computeScore"
     },
     "sched.score": {
@@ -193,21 +206,27 @@ export const schedulerSteps: Steps = {
         - Pod affinity, weight 2: the weights of the preferred terms between the pod and the pods in the node's
           domains, in both directions. Anti-affinity subtracts, and another pod's required affinity adds 1. The lowest
           sum gets 0, and the highest 100.
-        - Spread, weight 2: for each ScheduleAnyway constraint, count × ln(domains + 2) + \`maxSkew\` − 1. A node gets
-          100 × (highest + lowest − its sum) / highest. A pod of a Service, ReplicaSet, ReplicationController or
-          StatefulSet without constraints is spread among their pods, with a \`maxSkew\` of 3 for hosts and 5 for
-          zones.
+        - Spread, weight 2: for each ScheduleAnyway constraint, count × ln(domains + 2) + \`maxSkew\` − 1. Round a
+          node's sum to the nearest integer. The node gets 100 × (highest + lowest − its sum) / highest, or 100 if the
+          highest is 0. It gets 0 if it lacks a \`topologyKey\` of the pod's own constraints. A pod of a Service,
+          ReplicaSet, ReplicationController or StatefulSet without constraints is spread among their pods, with a
+          \`maxSkew\` of 3 for hosts and 5 for zones.
         - Images, weight 1: the sizes of the pod's images on the node, each times the share of nodes that have it,
           scaled from 23 MiB to 1,000 MiB for each container.`,
       isOptional: true,
+      releases: `Before 1.36, the score for balance is the balance with the pod. From 1.37 on, a further score follows
+        the storage capacity for the pod's unbound PVCs.`,
       source: "schedule_one.go prioritizeNodes; pkg/scheduler/apis/config/v1/default_plugins.go getDefaultPlugins",
       rules: ["prefersBestNode"]
     },
     "sched.assume": {
       text: `Count the pod on the chosen Node at once, with its volumes and devices, and go on with the next pod while
         you bind this one. Keep counting it until the watch shows it bound or deleted, or a write below fails, even if
-        the watch first shows it changed and still unbound. Otherwise the next pod could get the same place.`,
-      source: "schedule_one.go assume"
+        the watch first shows it changed and still unbound. Otherwise the next pod could get the same place. Before the
+        writes of the next two steps you MAY nominate the pod to that Node. Clear that nomination if you give the place
+        up.`,
+      releases: "Kubernetes writes that nomination from 1.35 on.",
+      source: "schedule_one.go assume, bindingCycle"
     },
     "sched.volumes": {
       text: `For each unbound PVC, set the \`claimRef\` of the chosen volume to it, with the annotation
@@ -222,8 +241,9 @@ export const schedulerSteps: Steps = {
     "sched.devices": {
       text: `For each claim that you allocate, first add \`resource.kubernetes.io/delete-protection\` to its
         \`finalizers\`. Then write its \`status.allocation\`, and in the same write add the pod to
-        \`status.reservedFor\`. For a claim that was allocated, write only the latter. If the Binding fails, remove
-        the pod from that list.
+        \`status.reservedFor\`. For a claim that was allocated, write only the latter. After a conflict, read the claim
+        again. Give the place up if it is terminating, or if another allocation has come first. If the Binding fails,
+        remove the pod from that list.
 
         - \`devices.results\` has an item for each device, with its \`driver\`, \`pool\`, \`device\` and any
           \`adminAccess\`. Its \`request\` is the request's name, or \`REQUEST/ALTERNATIVE\`.
@@ -233,6 +253,7 @@ export const schedulerSteps: Steps = {
         - \`nodeSelector\` has one of \`nodeSelectorTerms\`. If a device belongs to one node, its \`matchFields\` has
           the \`key\` \`metadata.name\`, the \`operator\` In, and that node in \`values\`. Otherwise it joins the
           \`matchExpressions\` of the devices' slices. It is absent if all are for all nodes.`,
+      releases: "From 1.36 on, Kubernetes also writes the time as the allocation's `allocationTimestamp`.",
       source: "pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go PreBind, bindClaim, Unreserve",
       rules: ["allocatesDevices", "reservesForPod", "releasesForPod"]
     },
@@ -254,8 +275,9 @@ export const schedulerSteps: Steps = {
     "sched.report": {
       text: `If the pod fits nowhere, set its condition PodScheduled to False with the reason Unschedulable. After an
         error you MAY use the reason SchedulerError. The message is free. Keep the other conditions, and write only to
-        change something. Retry a failed write, even if nothing else changes. Send the resourceVersion, so that the
-        write cannot reach a pod that has been bound or replaced.`,
+        change something. Retry a failed write, even if nothing else changes. You MAY send the resourceVersion, so that
+        the write cannot reach a pod that has been bound or replaced. Kubernetes sends none, which causes the known
+        defect patch-hits-namesake.`,
       example: `PATCH /api/v1/namespaces/NAMESPACE/pods/NAME/status
 Content-Type: application/strategic-merge-patch+json
 
@@ -268,22 +290,28 @@ Content-Type: application/strategic-merge-patch+json
     },
     "sched.preempt": {
       text: `If the pod fits nowhere, look for victims, unless its \`preemptionPolicy\` is Never. Do not look while a
-        pod of lower priority that a preemption has deleted is still terminating on its nominated node, unless it can
-        no longer fit there at all.
+        pod of lower priority that a preemption has deleted is still terminating on its nominated node. Look all the
+        same if that node now fails a filter that no removal of pods can satisfy, such as one for taints or node
+        affinity.
 
-        A Node is a candidate if the pod would fit there without all its pods of lower priority. Devices are never
-        freed in this way. Then put those pods back one by one, and keep each beside which the pod still fits. The
-        rest are the victims. Begin with the pods whose removal would violate a PDB, and within each group with the
-        highest priority, and then the earliest start. A removal violates a PDB of the pod's namespace that selects
-        it, once the removals exceed its \`status.disruptionsAllowed\`. A pod in its \`disruptedPods\` does not count.`,
+        A Node is a candidate if the pod would fit there without all its pods of lower priority. Devices are never freed
+        in this way. You MAY stop once you have found 100 candidates, one of which violates no PDB. Then put those pods
+        back one by one, and keep each beside which the pod still fits. The rest are the victims. Begin with the pods
+        whose removal would violate a PDB, and within each group with the highest priority, and then the earliest
+        \`status.startTime\`, which is now if it is absent.
+
+        To find the violations on a Node, go through all its pods of lower priority, again from the highest priority and
+        the earliest start. Each uses up one of the \`status.disruptionsAllowed\` of every PDB that selects it, unless
+        it is in that PDB's \`disruptedPods\`. Its removal violates a PDB that has none left. Here an empty selector
+        selects no pod, and no PDB selects a pod without labels.`,
       source: `pkg/scheduler/framework/plugins/defaultpreemption/default_preemption.go PodEligibleToPreemptOthers,
-        SelectVictimsOnNode`,
+        SelectVictimsOnNode, filterPodsWithPDBViolation`,
       rules: ["mayPreempt", "isNeeded"]
     },
     "sched.preempt.node": {
       text: `Among the candidates, the first difference decides: fewer violations of PDBs; a lower priority of the
-        highest victim; a lower sum of the victims' priorities, with 2^31 added to each; fewer victims; a later start
-        of the earliest of the highest victims.`,
+        highest victim; a lower sum of the victims' priorities, with 2^31 added to each; fewer victims; a later start of
+        the earliest of the highest victims. If none differs, you MAY take either.`,
       source: "pkg/scheduler/framework/preemption/preemption.go pickOneNodeForPreemption",
       rules: ["isCheapest"]
     },
@@ -291,18 +319,22 @@ Content-Type: application/strategic-merge-patch+json
       text: `Leave a victim that is already terminating alone. Give each other one the condition DisruptionTarget, with
         the status True and the reason PreemptionByScheduler. Then delete it, so that its \`deletionGracePeriodSeconds\`
         is its own grace period. Neither that \`message\` nor that of an Event whose \`involvedObject\` is the victim
-        names the preemptor, which may be in another namespace.
+        has the name of the preemptor, which may be in another namespace. 404 is success. After another failure, try the
+        pod again.
 
         Set the pod's \`status.nominatedNodeName\` with \`sched.report\`, and clear that of each pod of lower priority
-        that is nominated there. Try that node first in the pod's later attempts. Clear the nomination if a later
-        search finds no candidate.`,
-      source: "pkg/scheduler/framework/preemption/executor.go NewExecutor, prepareCandidate",
+        that is nominated there. You MAY do that before the deletions or after them. Try that node first in the pod's
+        later attempts. Clear the nomination if a later search finds no candidate.`,
+      releases: `From 1.36 on, a victim that is not bound yet, and waits for its volumes or devices, only loses its
+        place.`,
+      source: "pkg/scheduler/framework/preemption/executor.go NewExecutor, prepareCandidateAsync",
       rules: ["isMarked", "nominatesFeasibleNode"]
     },
     "sched.retry": {
       text: `Try a waiting pod again after a failed request, and after each change that may let it fit, also one that
-        happens during its attempt. You MAY try all waiting pods after every change, and you MAY wait for a back-off
-        of 1 s that doubles up to 10 s. A pod that fits must be bound within 18 s. These changes matter:
+        happens during its attempt. You MAY try all waiting pods after every change, and you MAY wait for a back-off of
+        1 s that doubles up to 10 s. A pod that fits must be bound within 18 s. Kubernetes misses a few of the following
+        changes, as its known defects say, and tries each waiting pod again after 5 minutes. These changes matter:
 
         - A Node is added or deleted, or changes its labels, taints, \`spec.unschedulable\` or \`status.allocatable\`.
         - A pod on a node is added, is removed, finishes, begins to terminate, or changes its labels.

@@ -8,7 +8,8 @@ export const serviceSteps: Steps = {
     characters. The finalizer is \`service.kubernetes.io/load-balancer-cleanup\`, in the Service's \`finalizers\`.`,
   steps: {
     "lb.sync": {
-      text: `Sync a Service when it needs a load balancer or has the finalizer, and its type, ports, traffic policy,
+      text: `Sync a Service that needs a load balancer or has the finalizer when it is added, and when its type, ports,
+        external traffic policy, \`healthCheckNodePort\`, session affinity, requested addresses, source ranges,
         annotations, uid or \`deletionTimestamp\` change. The delay of \`common.retry\` is 5 s at first, and at most 5
         minutes. Leave any other Service alone.`,
       source: "controller.go New, needsUpdate, syncService"
@@ -23,10 +24,12 @@ export const serviceSteps: Steps = {
       work: ["provision", "status"]
     },
     "lb.hosts": {
-      text: `The hosts are the Nodes that are not terminating, lack the taint ToBeDeletedByClusterAutoscaler, and
-        whose label \`node.kubernetes.io/exclude-from-external-load-balancers\` is absent or false. They need not be
-        ready. When they change, call \`setBalancerHosts\` for every load balancer.`,
-      source: "controller.go syncNodes, nodeIncludedPredicate, nodeUnTaintedPredicate"
+      text: `The hosts are the Nodes that are not terminating, lack the taint ToBeDeletedByClusterAutoscaler, and whose
+        label \`node.kubernetes.io/exclude-from-external-load-balancers\` is absent or false. They need not be ready.
+        When a Node is added or deleted, or changes that label or its \`spec.providerID\`, call \`setBalancerHosts\` for
+        every load balancer whose hosts have changed. You MAY do so for the taint and for a terminating Node too.
+        Kubernetes waits for the next such call or sync.`,
+      source: "controller.go shouldSyncUpdatedNode, nodeSyncService, nodeIncludedPredicate, nodeUnTaintedPredicate"
     },
     "lb.delete": {
       text: `If the Service needs none any more, call \`deleteBalancer\`. Only after that has succeeded, remove the

@@ -46,8 +46,9 @@ export const statefulSetSteps: Steps = {
       example: `# The defaults of a pod template. A null or an empty object equals an absent field.
 spec: {restartPolicy: Always, dnsPolicy: ClusterFirst, schedulerName: default-scheduler,
        terminationGracePeriodSeconds: 30, securityContext: {}}
-each container: {terminationMessagePath: /dev/termination-log, terminationMessagePolicy: File, resources: {},
-                 imagePullPolicy: IfNotPresent}   # Always, for the tag latest or no tag
+each container and init container:
+  {terminationMessagePath: /dev/termination-log, terminationMessagePolicy: File, resources: {},
+   imagePullPolicy: IfNotPresent}   # Always, for the tag latest or no tag
 each port: {protocol: TCP}
 each probe: {timeoutSeconds: 1, periodSeconds: 10, successThreshold: 1, failureThreshold: 3}
 each httpGet: {path: /, scheme: HTTP}`,
@@ -56,9 +57,9 @@ each httpGet: {path: /, scheme: HTTP}`,
       properties: ["stateful-set.no-needless-revision", "stateful-set.newest-revision-matches-template"]
     },
     "sts.revision.create": {
-      text: `A new revision has the next number, the template's \`labels\`, all \`annotations\` of the StatefulSet,
-        and the StatefulSet as its controller in \`ownerReferences\`. Its \`data\` holds the whole \`spec.template\`,
-        with the further key \`$patch\`.
+      text: `A new revision has the next number, the template's \`labels\` and the HASH below as the label
+        \`controller.kubernetes.io/hash\`, all \`annotations\` of the StatefulSet, and the StatefulSet as its controller
+        in \`ownerReferences\`. Its \`data\` holds the whole \`spec.template\`, with the further key \`$patch\`.
 
         Its name is \`SET-HASH\`. The hash MAY be any short function of \`data\` and of \`status.collisionCount\`
         (default 0), but depends on nothing else, so that a namesake of the StatefulSet computes the same name. If the
@@ -101,7 +102,8 @@ data:
 
         - If its pod is finished, delete the pod, unless it is terminating. A later sync replaces it.
         - If it has no pod, create the PVCs and then the pod. A terminating pod still holds its ordinal.
-        - If its pod is Pending, create its missing PVCs again, as \`sts.replicas.claims\` says.
+        - If its pod is Pending, create its missing PVCs again, as \`sts.replicas.claims\` says. A terminating one fails
+          the sync.
         - With OrderedReady, stop unless the ordinal had a healthy pod when the sync began.
         - If it has a pod that is not finished, repair it as \`sts.replicas.repair\` says.
 
@@ -204,8 +206,9 @@ spec:
       work: ["deletion"]
     },
     "sts.update": {
-      text: `With the strategy OnDelete, stop. With RollingUpdate, go down from the highest desired ordinal to the
-        first desired ordinal plus \`rollingUpdate.partition\`, whose default is 0. For each one:
+      text: `With the strategy OnDelete, stop. With RollingUpdate, go down from the highest desired ordinal to the first
+        desired ordinal plus \`rollingUpdate.partition\`, whose default is 0. Take the pods as they were when the sync
+        began. You MAY skip a deletion that this sync has already sent. For each ordinal:
 
         - If its pod is outdated and not terminating, delete it, even if it is not ready, and stop. A later sync
           creates the replacement.
@@ -250,9 +253,10 @@ spec:
       properties: ["stateful-set.on-delete-update-completes"]
     },
     "sts.history": {
-      text: `A revision is in use if it is the current one, the update revision, or the revision of one of your pods.
-        Of your other revisions, keep the last \`spec.revisionHistoryLimit\` in the order of \`sts.revision\`, and
-        delete the rest. A negative limit keeps all. Do this also after a failed write of a pod or a PVC.`,
+      text: `A revision is in use if it is the current one of \`sts.revision.current\`, even if this sync has completed
+        the update, or if it is the update revision or the revision of one of your pods. Of your other revisions, keep
+        the last \`spec.revisionHistoryLimit\` in the order of \`sts.revision\`, and delete the rest. A negative limit
+        keeps all. Do this also after a failed write of a pod or a PVC. You MAY skip it for a terminating StatefulSet.`,
       source: "stateful_set_control.go truncateHistory",
       properties: ["stateful-set.history-limited"]
     }
