@@ -91,8 +91,11 @@ describe("the site", () => {
   })
 
   it("links each step to its cases, which have their objects and outcomes", () => {
-    const step = files.get("components/stateful-set.html").split(`id="sts.replicas.pod"`)[1].split("<div")[0]
-    expect(step).toContain(`href="../cases/stateful-set.html#stateful-set-d85423"`)
+    const [steps, lists] = files.get("components/stateful-set.html").split(`id="step-cases"`)
+    expect(steps.split(`id="sts.replicas.pod"`)[1].split("<div")[0]).toContain(`href="#cases-sts.replicas.pod"`)
+    expect(steps.split(`id="sts.sync"`)[1].split(`id="case"`)[0]).not.toContain("../cases/")
+    const list = lists.split(`id="cases-sts.replicas.pod"`)[1].split("<h3")[0]
+    expect(list).toContain(`href="../cases/stateful-set.html#stateful-set-d85423"`)
     const story = files.get("cases/stateful-set.html").split(`id="stateful-set-d85423"`)[1].split("<h3")[0]
     expect(story).toContain("serviceName: peers")
     expect(story).toContain("<code>spec.subdomain</code> is <code>peers</code>")

@@ -39,7 +39,8 @@ export const anchors = {
   event: (type: string): string => `event-${type}`,
   limit: (id: string): string => `limit-${id}`,
   property: (id: string): string => `property-${id}`,
-  invariant: (number: number): string => `invariant-${number}`
+  invariant: (number: number): string => `invariant-${number}`,
+  stepCases: (step: string): string => `cases-${step}`
 }
 
 /** The files that `plimsoll spec` writes beside the site. */
