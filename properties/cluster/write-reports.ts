@@ -24,11 +24,13 @@ export const failureOf = (ending: Ending): string | undefined =>
 
 const nameIn = (key: string): string => key.slice(key.indexOf("/") + 1)
 
-/** True if the object has the request's name; undefined if the history lacks it. Most requests carry no uid. */
+/** True if the object has the request's namespace and name; undefined if the history lacks it. Most requests carry no uid. */
 const isNamed = ({ now }: History, uid: string, { key, resource }: Sent): boolean | undefined => {
   const kept = resourcesIn(now).find((one) => one === resource)
   const meant = kept === undefined ? undefined : now[kept].known(uid)
-  return meant === undefined ? undefined : nameIn(keyOf(meant)) === nameIn(key)
+  if (meant === undefined) return undefined
+  const isNamespaced = "namespace" in meant.metadata
+  return isNamespaced ? keyOf(meant) === key : meant.metadata.name === nameIn(key)
 }
 
 /**
