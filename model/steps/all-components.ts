@@ -65,7 +65,8 @@ GET /api/v1/namespaces/NAMESPACE/pods/NAME`,
         awaited, and you MAY stop waiting after 5 minutes. Sync again when the watch shows the write, since another
         client may have undone the reason for it. Apart from such delays, decide from objects that were current at most
         3 s before your request. A sync that sends many writes without a break MAY base them all on the objects from
-        which it decided on the first.`,
+        which it decided on the first. A break is a pause of over 250 ms between requests, or of over 3 s once the sync
+        has sent 50 writes.`,
       source: "controller_utils.go SatisfiedExpectations, ExpectCreations, ExpectDeletions"
     },
     "common.retry": {

@@ -110,8 +110,8 @@ describe("the views of a write", () => {
       for (let sent = 0; sent < writes; sent++) trace.send(19_000 + 200 * sent, "other")
       return trace.write(19_000 + 200 * (writes - 1) + stall_ms, "p").labels()
     }
-    expect(stalled(60, 600)).toEqual(["b", "a"])
-    expect(stalled(60, 1_500)).toEqual(["b"])
+    expect(stalled(60, 2_900)).toEqual(["b", "a"])
+    expect(stalled(60, 3_100)).toEqual(["b"])
     expect(stalled(40, 600)).toEqual(["b"])
   })
 

@@ -6,7 +6,7 @@
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { Able } from "#properties/framework/history/able.ts"
-import { request_ms } from "#properties/framework/history/bounds.ts"
+import { viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { externalActor, kindOfWriter } from "#properties/framework/history/clients.ts"
 import { type Sync, Syncs } from "#properties/framework/history/syncs.ts"
 
@@ -33,7 +33,8 @@ interface Client {
 const break_ms = 250 // ASSUMED: five requests at the default rate of 20 per second.
 /**
  * An external process runs on a real clock, and a loaded machine can stall it in the middle of a long sync. So after
- * this many writes without a break, a pause before the next write is no break unless it exceeds `request_ms`.
+ * this many writes without a break, a pause before the next write is no break unless it exceeds `viewLag_ms`.
+ * Kubernetes itself does not limit how long a sync lasts.
  */
 const longSyncWrites = 50 // ASSUMED
 const readVerbs: ReadonlyArray<string> = ["get", "list", "watch"]
@@ -131,7 +132,7 @@ export class Requests {
     this.#clients.set(actor, client)
     const isWrite = !readVerbs.includes(event.verb)
     const isInLongSync = actor === externalActor && isWrite && client.writes >= longSyncWrites
-    if (at_ms - client.last_ms > Math.max(this.#break_ms, isInLongSync ? request_ms : 0)) {
+    if (at_ms - client.last_ms > Math.max(this.#break_ms, isInLongSync ? viewLag_ms : 0)) {
       client.busySince_ms = at_ms
       client.writes = 0
     }
