@@ -24,7 +24,7 @@ export const failureOf = (ending: Ending): string | undefined =>
 
 const nameIn = (key: string): string => key.slice(key.indexOf("/") + 1)
 
-/** True if the object has the request's namespace and name; undefined if the history lacks it. Most requests carry no uid. */
+/** True if the object has the request's key; undefined if the history lacks it. Most requests carry no uid. */
 const isNamed = ({ now }: History, uid: string, { key, resource }: Sent): boolean | undefined => {
   const kept = resourcesIn(now).find((one) => one === resource)
   const meant = kept === undefined ? undefined : now[kept].known(uid)
