@@ -12,8 +12,8 @@ export const nodeWithoutKubelet: Exemption = {
 }
 
 /** True if a case has declared the Node Ready, and no kubelet has ever started under its name. */
-export const isOnlyDeclaredReady = ({ processes }: History, { metadata, status }: Node): boolean => {
+export const isOnlyDeclaredReady = (history: History, { metadata, status }: Node): boolean => {
   const ready = status.conditions?.find(({ type }) => type === "Ready")
   const isDeclared = ready?.status === "True" && ready.reason === withoutKubelet
-  return isDeclared && processes.get(`kubelet/${metadata.name}`) === undefined
+  return isDeclared && history.processes.get(`kubelet/${metadata.name}`) === undefined
 }
