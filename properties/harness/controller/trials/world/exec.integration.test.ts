@@ -53,7 +53,9 @@ describe.each([
 
   it("a command succeeds without output, which counts as a made-up answer", async () => {
     contacts.beginStep()
-    expect(await exec("-i", "web", "--", "ctl", "enable")).toEqual({ status: 0, stdout: "", stderr: "" })
+    // The command does not wait for its input, so kubectl may find the connection closed when it sends that.
+    const stderr = expect.stringMatching(/^(E.*"websocket: close sent"\n)?$/)
+    expect(await exec("-i", "web", "--", "ctl", "enable")).toEqual({ status: 0, stdout: "", stderr })
     expect([...contacts.calls.guessed]).toEqual(["EXEC web.default.pod ctl enable"])
   })
 
