@@ -109,7 +109,7 @@ export const properties: ReadonlyArray<Property> = sharing(traits, [
     "kube-scheduler"),
   leadsTo("scheduler.unschedulable-pod-reported",
     "an unschedulable pod eventually has a PodScheduled condition that gives the reason", [], reasonIsReported,
-    ["pods.", "scheduling.failed"], {
+    ["pods.", "scheduling.failed", "scheduling.placed"], {
       trust: { taken: "that a cycle failed: no pod is requeued otherwise; that its cache was stale, which restarts "
         + "the deadline: the pods that it counts must agree with its informer's events" }, within: reported_ms }),
   always("scheduler.no-lost-wake-up",

@@ -117,6 +117,8 @@ export const reasonIsReported: LeadsTo["make"] = (history) => {
   return {
     line: (line) => {
       const { actor: by, at_ms, entity, event, seq } = line
+      // The pod is no longer unschedulable, although its binding may wait for volumes for ten minutes.
+      if (event.type === "scheduling.placed") return void unreported.delete(event.uid)
       const uid = event.type === "scheduling.failed" ? event.uid : entity
       const before = unreported.get(uid)
       const finding = event.type === "scheduling.failed" ? findingOf(event, at_ms) : before?.finding
