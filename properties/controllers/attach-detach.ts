@@ -3,16 +3,32 @@
  * properties/storage/ has the properties of the volumes themselves.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import type { Node } from "#model/objects/node.ts"
 import { uniqueNameOf } from "#model/objects/volume-constants.ts"
 import { attacher } from "#properties/controllers/attach-detach/component.ts"
 import type { History } from "#properties/framework/history.ts"
 import { changedBeforeEnd, reaction_ms } from "#properties/framework/history/deadlines.ts"
-import { eventually, type Property, sharing, type Traits } from "#properties/framework/property.ts"
+import { eventually, type Property, sharing, type Traits, type Unless } from "#properties/framework/property.ts"
 import { allowed, prompt, recordingEnded, settled } from "#properties/framework/specification/checks.ts"
 import { isUnmanaged, unmanagedNode } from "#properties/storage/attachments.ts"
 
 const attachedTo = ({ now }: History, node: string) =>
   now.volumeattachments.all().filter(({ spec, status }) => spec.nodeName === node && status.attached)
+
+/** Source: processVolumeAttachments in pkg/controller/volume/attachdetach/attach_detach_controller.go, v1.36. */
+const uncertainAttachment: Unless<Node> = {
+  name: "uncertain-attachment",
+  reason: "After a restart or a failed attach, the controller is uncertain of a volume that the Node does not list. "
+    + "It confirms the attachment only for a pod, which it cannot find once the volume's claim is gone.",
+  when: ({ metadata, status: { volumesAttached = [] } }, { history, now }) => {
+    const own = attachedTo(history, metadata.name)
+    if (own.length <= volumesAttached.length) return false
+    const unlisted = own.map(({ spec }) => now.persistentvolumes.named(spec.source?.persistentVolumeName ?? ""))
+      .filter((volume) => volume === undefined || volumesAttached.every(({ name }) => name !== uniqueNameOf(volume)))
+    return unlisted.length === own.length - volumesAttached.length
+      && unlisted.every((volume) => volume?.status.phase === "Released") && !history.faultFree.isSinceStart
+  }
+}
 
 const listsAttachedVolumes = eventually({
   id: "attach-detach.volumes-attached-converges",
@@ -24,7 +40,7 @@ const listsAttachedVolumes = eventually({
   unless: [{ ...recordingEnded, when: ({ metadata }, { history, now }) => history.end_ms !== undefined
     && attachedTo(history, metadata.name).some((one) =>
       hasDeletionTimestamp(one) || changedBeforeEnd(history, now.volumeattachments, one.metadata.uid, reaction_ms)) },
-  { ...unmanagedNode, when: (node, { history }) => isUnmanaged(history, node) }],
+  { ...unmanagedNode, when: (node, { history }) => isUnmanaged(history, node) }, uncertainAttachment],
   check: ({ metadata, status: { volumesAttached = [] } }, { history, now }) => {
     const own = attachedTo(history, metadata.name)
     if (own.length !== volumesAttached.length) {

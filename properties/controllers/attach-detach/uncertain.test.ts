@@ -1,0 +1,21 @@
+import { expect, it } from "vitest"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
+import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
+
+const fault = { id: 1, type: "process.crash", process: "controller-manager/0", restart_ms: 1_000 }
+const attachment = { spec: { nodeName: "one", source: { persistentVolumeName: "data" } }, status: { attached: true } }
+const csi = { driver: "d", volumeHandle: "h" }
+
+const restarted = () => new Outcomes().event(0, "world", { type: "fault.injected", fault })
+const withUnlistedVolume = (outcomes, phase) =>
+  outcomes
+    .put(1, "nodes", objectOf("Node", "one"))
+    .put(1, "persistentvolumes", objectOf("PersistentVolume", "data", { spec: { csi }, status: { phase } }))
+    .put(1, "volumeattachments", objectOf("VolumeAttachment", "data", attachment))
+    .check("attach-detach.volumes-attached-converges")
+
+it("a Node may lack an attached volume only after a fault, and if the volume's claim is gone", () => {
+  expect(withUnlistedVolume(restarted(), "Released")).toBe("uncertain-attachment")
+  expectNearMiss("uncertain-attachment", withUnlistedVolume(restarted(), "Bound")).toContain("lists 0 volumes")
+  expect(withUnlistedVolume(new Outcomes(), "Released")).toContain("lists 0 volumes")
+})
