@@ -8,6 +8,7 @@ import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { type Amounts, amountsOf, requestsOf } from "#model/objects/requests.ts"
 import type { History } from "#properties/framework/history.ts"
+import { request_ms } from "#properties/framework/history/bounds.ts"
 import { recentChange } from "#properties/kubelet/exemptions.ts"
 import { machineOf, using } from "#properties/kubelet/facts.ts"
 import { isHeld, Kubelets } from "#properties/kubelet/kubelets.ts"
@@ -111,9 +112,12 @@ const choosesClosestVictims = always({
     history.faultFree.isSinceStart && now.nodes.named(machineOf(actor))?.status.allocatable !== undefined,
   // A pod that is removed counts until the kubelet observes that.
   unless: [{ ...recentChange, when: (_, context) => stayingBefore(context).some((uid) => {
-    const { actor, history, now } = context
+    const { actor, at_ms, history, now } = context
     const manifests = history.part(Manifests)
-    return manifests.isChanging(manifests.get(uid)?.metadata.name ?? "")
+    const last = now.pods.versions(uid).at(-1)
+    // The view lacks a pod that was created after the informer's last report.
+    const isJustDeleted = last !== undefined && last.object === undefined && at_ms - last.at_ms < request_ms
+    return manifests.isChanging(manifests.get(uid)?.metadata.name ?? "") || isJustDeleted
       || (now.pods.get(uid) === undefined && history.view(actor, "pods").get(uid) !== undefined)
   }) || waitingStaticPods(context.history, context.actor).some(({ metadata }) => metadata.uid !== context.entity) }],
   check: ({ pod: name, victims }, context) => {
