@@ -12,7 +12,7 @@ const passesBy: ReadonlyArray<Given> = [
   [1, "users", { type: "operation.invoked", operation: { type: "pods.bind" } }],
   [1, "scheduler/0", { type: "schedulerCache.confirmed", node: "n", requests: { pods: 1 } }, "other"]]
 
-const sleepsOn = (...lines: ReadonlyArray<Given>): string | undefined => {
+const sleepsWith = (more: (commits: Commits) => ReadonlyArray<Given>, lines: ReadonlyArray<Given>) => {
   const commits = new Commits()
   return broken(property, [
     commits.put(0, "nodes", nodeOf("n", "True", {}, { allocatable: { pods: "9", cpu: "0", memory: "0" } })),
@@ -25,10 +25,21 @@ const sleepsOn = (...lines: ReadonlyArray<Given>): string | undefined => {
       spec: { volumeName: "v", accessModes: ["ReadWriteMany"] } }),
     commits.put(0, "pods", podOf("p", "u", spec)),
     commits.put(0, "pods", podOf("other", "other", { ...spec, nodeName: "n" })),
-    ...["persistentvolumeclaims", "persistentvolumes"].map((resource): Given =>
+    ...more(commits),
+    ...["persistentvolumeclaims", "persistentvolumes", "csinodes"].map((resource): Given =>
       [0, "scheduler/0", { type: "reflector.listed", resourceVersion: commits.revision }, resource]),
     ...lines, [10_000, "harness", { type: "phase.began", phase: "core" }]])
 }
+const sleepsOn = (...lines: ReadonlyArray<Given>): string | undefined => sleepsWith(() => [], lines)
+
+it("a pod may stay unschedulable if the CSINode of the feasible node was deleted, but not of another", () => {
+  const afterDeletionOf = (name: string) => {
+    const csiNode = { ...nodeOf(name), metadata: { name, uid: "csi" }, kind: "CSINode", spec: { drivers: [] } }
+    return sleepsWith((commits) => [commits.put(0, "csinodes", csiNode), commits.drop(0, "csinodes", csiNode)], attempt)
+  }
+  expect(afterDeletionOf("n")).toBeUndefined()
+  expect(afterDeletionOf("other")).toContain("its claims are usable on n")
+})
 
 it("a pod may stay unschedulable if another bypassed the scheduler after its attempt, but not before", () => {
   expect(sleepsOn(...attempt, ...passesBy)).toBeUndefined()

@@ -11,6 +11,7 @@ import { nodeOf } from "#model/scheduler/fit.ts"
 import { hasInterPodConstraints } from "#model/scheduler/inter-pod-constraints.ts"
 import { ByActor } from "#properties/framework/by-actor.ts"
 import type { History } from "#properties/framework/history.ts"
+import { viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { about, isViolation, type MonitorResult, satisfied } from "#properties/framework/property.ts"
 import { expectedCycle } from "#properties/scheduler/expected-cycle.ts"
 import { Snapshots } from "#properties/scheduler/snapshot.ts"
@@ -18,6 +19,12 @@ import { Snapshots } from "#properties/scheduler/snapshot.ts"
 /** Events that change a scheduler's cache. Its queue has been notified by the next instant. */
 const changesCache = ({ event: { type } }: Line): boolean => type.startsWith("schedulerNode.") ||
   type.startsWith("schedulerCache.") || type.startsWith("podNomination.") || type === "preemption.ended"
+
+/** The deletion of a CSINode lifts the node's volume limits, but no plugin registers that event. */
+const hasLostCsiNode = ({ now }: History, node: string, podUid: string): boolean => {
+  const [last] = now.csinodes.history(node)
+  return last !== undefined && last.object === undefined && last.at_ms > now.pods.first(podUid)!.at_ms - viewLag_ms
+}
 
 export const podsWithClaimsAreRequeued = (history: History): (line: Line) => MonitorResult => {
   const snapshots = new Snapshots(history)
@@ -48,7 +55,7 @@ export const podsWithClaimsAreRequeued = (history: History): (line: Line) => Mon
     const cycle = expectedCycle(history, snapshots, actor, uid, Infinity)
     if (!("pod" in cycle)) return undefined
     if (cycle.around.placed.some(({ pod: other }) => hasInterPodConstraints(other))) return 0
-    const [node] = cycle.feasible
+    const node = cycle.feasible.find(({ name }) => !hasLostCsiNode(history, name, uid))
     return node === undefined ? satisfied
       : about([pod],
         `${actor} left pod ${pod.metadata.name} unschedulable although its claims are usable on ${node.name}`)
