@@ -147,6 +147,8 @@ export class Evictions {
     if (resource !== "memory") return injected
     let free_bytes = amount("memory", machine.capacity["memory"] ?? "0")
     for (const bytes of machine.memoryByPod().values()) free_bytes -= bytes
+    // A leak grows by fractions of a byte, whose sum has a rounding error.
+    free_bytes = Math.round(free_bytes)
     return free_bytes < limits.evictionHard_bytes ? "hard" : injected
       ?? (free_bytes < soft_bytes ? "soft" : undefined)
   }

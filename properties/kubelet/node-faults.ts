@@ -52,8 +52,8 @@ export const levelOf = (history: History, machine: string, resource: Resource, c
   const injected = history.part(NodeFaults).pressure(machine, resource)
   const capacity = memoryCapacity(history, machine)
   if (capacity === undefined) return undefined
-  const free = resource === "memory" ? capacity - usedBytes(history.part(Runs).memoryUsers(machine), clock_ms)
-    : Infinity
+  const free = resource !== "memory" ? Infinity
+    : Math.round(capacity - usedBytes(history.part(Runs).memoryUsers(machine), clock_ms))
   return free < evictionHard_bytes ? "hard"
     : injected ?? (free < history.nodeLimits.evictionSoft_bytes ? "soft" : "none")
 }
