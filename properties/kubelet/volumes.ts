@@ -3,11 +3,13 @@
  * Source: pkg/volume/{configmap,secret,downwardapi,projected}, pkg/fieldpath, v1.36; volumesInUse in
  * pkg/kubelet/volumemanager; pkg/volume/csi/nodeinfomanager.
  */
+import type { Objects } from "#model/kinds.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { claimsOf, contentOf, driver } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { isNodeReady, isRunning } from "#properties/kubelet/facts.ts"
+import type { History } from "#properties/framework/history.ts"
 import { refOfKey } from "#properties/framework/object-ref.ts"
 import { about, always, type Context, eventually, type LineOf, type Property } from "#properties/framework/property.ts"
 
@@ -91,6 +93,16 @@ const usesNoMore = eventually({
     || `has no pod with a claim, but its volumesInUse lists ${status.volumesInUse!.join(", ")}`
 })
 
+/**
+ * The kubelet writes its CSINode only when it starts or a driver registers, so one that was deleted since still counts.
+ * Source: pkg/volume/csi/nodeinfomanager/nodeinfomanager.go, v1.36.
+ */
+const publishedCsiNode = ({ now, processes }: History, name: string): Objects["csinodes"] | undefined => {
+  const [last, before] = now.csinodes.history(name)
+  const isDeletedSinceStart = last !== undefined && last.seq > processes.get(`kubelet/${name}`)!.started
+  return last?.object ?? (isDeletedSinceStart ? before?.object : undefined)
+}
+
 /** Once any volume has been created, every node is expected to have the CSI driver. */
 const publishesVolumeLimit = eventually("kubelet.csi-node-limit-published",
   "at quiescence each node with a CSI driver publishes its volume limit", [], (history) => {
@@ -102,7 +114,7 @@ const publishesVolumeLimit = eventually("kubelet.csi-node-limit-published",
           .filter((name) => hasVolumes && isNodeReady(history, name) && isRunning(history, `kubelet/${name}`))
         const { volumesPerNode_max } = history.nodeLimits
         for (const name of names) {
-          const count = history.now.csinodes.named(name)?.spec.drivers
+          const count = publishedCsiNode(history, name)?.spec.drivers
             ?.find((one) => one.name === driver && one.nodeID === name)?.allocatable?.count
           if (count !== volumesPerNode_max) {
             return about([refOfKey("Node", name)],
