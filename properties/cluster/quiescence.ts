@@ -194,10 +194,16 @@ const becomesQuiescent = (history: History, _?: GiveUp, exempted?: CountExemptio
     if (isTainting(node.previous, node.object)) return taintingLimited
     return memoryUsers.explains(node.previous, node.object, line.at_ms) ? memoryInUse : undefined
   }
+  /** A ReplicaSet keeps the pods of its earlier template, and may have adopted others. */
+  const hasChangingPod = (ownerUid: string): boolean => [...selfChanging].some((uid) => {
+    const pod = history.now.pods.get(uid)
+    return pod !== undefined && controllerOf(pod)?.uid === ownerUid
+  })
   const followsChangingPods = (line: Line): boolean => {
     if (isOfSchedule(line)) return true
     const set = committed(line, "replicasets") ?? committed(line, "replicationcontrollers")
     if (set?.object.spec.template.spec !== undefined && changesByItself(programs, set.object.spec.template)) return true
+    if (set !== undefined && hasChangingPod(line.entity)) return true
     const pod = committed(line, "pods")
     if (pod !== undefined) memoryUsers.onEvent(pod, line.at_ms, programs)
     if (pod !== undefined && isSelfChanging(pod, line.at_ms)) return true
