@@ -174,6 +174,12 @@ const isWrite = (line: Line): boolean => {
   return isChange(line.event) && line.event.resource !== "events" && line.event.resource !== "leases"
 }
 
+const controlsOneOf = ({ now }: History, ownerUid: string, podUids: ReadonlySet<string>): boolean =>
+  [...podUids].some((uid) => {
+    const pod = now.pods.get(uid)
+    return pod !== undefined && controllerOf(pod)?.uid === ownerUid
+  })
+
 const becomesQuiescent = (history: History, _?: GiveUp, exempted?: CountExemption) => {
   const { programs } = history
   let exemptUntil_ms = -1
@@ -194,16 +200,12 @@ const becomesQuiescent = (history: History, _?: GiveUp, exempted?: CountExemptio
     if (isTainting(node.previous, node.object)) return taintingLimited
     return memoryUsers.explains(node.previous, node.object, line.at_ms) ? memoryInUse : undefined
   }
-  /** A ReplicaSet keeps the pods of its earlier template, and may have adopted others. */
-  const hasChangingPod = (ownerUid: string): boolean => [...selfChanging].some((uid) => {
-    const pod = history.now.pods.get(uid)
-    return pod !== undefined && controllerOf(pod)?.uid === ownerUid
-  })
   const followsChangingPods = (line: Line): boolean => {
     if (isOfSchedule(line)) return true
     const set = committed(line, "replicasets") ?? committed(line, "replicationcontrollers")
     if (set?.object.spec.template.spec !== undefined && changesByItself(programs, set.object.spec.template)) return true
-    if (set !== undefined && hasChangingPod(line.entity)) return true
+    // A ReplicaSet keeps the pods of its earlier template, and may have adopted others.
+    if (set !== undefined && controlsOneOf(history, line.entity, selfChanging)) return true
     const pod = committed(line, "pods")
     if (pod !== undefined) memoryUsers.onEvent(pod, line.at_ms, programs)
     if (pod !== undefined && isSelfChanging(pod, line.at_ms)) return true
