@@ -11,6 +11,7 @@ import * as reads from "#properties/etcd/store/reads.ts"
 import type { Observed, Requirement, Violation } from "#properties/etcd/store/requirement.ts"
 import * as watches from "#properties/etcd/store/watches.ts"
 import * as writes from "#properties/etcd/store/writes.ts"
+import type { Exemption } from "#properties/framework/property/kinds.ts"
 
 /** Each comes after those that it follows. */
 export const requirements: ReadonlyArray<Requirement> = [
@@ -41,6 +42,8 @@ export interface Checked {
   readonly observed: Observed
   readonly cases: number
   readonly violations: ReadonlyArray<Violation>
+  /** One for each exempted case. */
+  readonly exempted: ReadonlyArray<Exemption>
   /** Why the requirement was not decided. */
   readonly undecided?: string | undefined
 }
@@ -49,9 +52,11 @@ const observe = (entries: ReadonlyArray<Entry>): Observed => ({ entries, changes
 
 const checkOne = (requirement: Requirement, observed: Observed): Checked => {
   const results = [...requirement.check(observed)]
-  const violations = results.filter((result) => typeof result !== "string")
+  const notHeld = results.filter((result) => typeof result !== "string")
+  const violations = notHeld.filter((result) => "found" in result)
+  const exempted = notHeld.filter((result) => "name" in result)
   const undecided = results.includes("undecided") ? "the search reached its limit" : undefined
-  return { requirement, observed, cases: results.length, violations, undecided }
+  return { requirement, observed, cases: results.length, violations, exempted, undecided }
 }
 
 export const checkHistory = (
@@ -68,7 +73,8 @@ export const checkHistory = (
   for (const requirement of selected) {
     const cause = all.find((other) => other.violations.length > 0 && requirement.follows?.includes(other.requirement))
     if (cause !== undefined) {
-      all.push({ requirement, observed, cases: 0, violations: [], undecided: `${cause.requirement.id} is violated` })
+      const undecided = `${cause.requirement.id} is violated`
+      all.push({ requirement, observed, cases: 0, violations: [], exempted: [], undecided })
     } else all.push(requirement === writes.writeDurable ? durability : checkOne(requirement, observed))
   }
   return all

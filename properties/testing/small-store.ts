@@ -115,12 +115,14 @@ const watch = ({ cancel, create }: WatchRequest, sendToStream: Send): void => {
   const send: Send = (response) => sendToStream({ id, ...response })
   send({ created: true })
   if (create.startRevision < compacted) return send({ canceled: true, compactRevision: compacted })
+  const lastOld = data.versions.at(-1)?.modRevision ?? 0
   const notify = (kv: Version): void => {
     const isDeletion = kv.value === undefined
     if (kv.modRevision < create.startRevision || !contains(create, kv)) return
     if (has("silent-watch") || (has("drops-deletions") && isDeletion)) return
     if (has("early-progress")) send({ id: -1 })
-    const event = { isDeletion, kv, previous: has("no-previous") ? null : data.list(kv, kv.modRevision - 1)[0] }
+    const lacksPrevious = has("no-previous") || (has("no-old-previous") && kv.modRevision <= lastOld)
+    const event = { isDeletion, kv, previous: lacksPrevious ? null : data.list(kv, kv.modRevision - 1)[0] }
     send({ events: has("repeats-events") ? [event, event] : [event] })
   }
   data.versions.forEach(notify)

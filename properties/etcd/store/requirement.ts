@@ -1,6 +1,7 @@
 /** The shape of a requirement on a store. */
 import type { Changes } from "#properties/etcd/store/changes.ts"
 import type { Entry } from "#properties/etcd/store/history.ts"
+import type { Exemption } from "#properties/framework/property/kinds.ts"
 
 export interface Observed {
   /** In the order of `at_ms`. */
@@ -28,6 +29,6 @@ export interface Requirement {
   readonly isLiveness?: true
   /** It is not checked on a history that violates one of these, which name the cause more exactly. */
   readonly follows?: ReadonlyArray<Requirement>
-  /** Yields one result for each case. */
-  check(observed: Observed): Iterable<Result>
+  /** Yields one result for each case, or the exemption that covers it. */
+  check(observed: Observed): Iterable<Result | Exemption>
 }

@@ -1,6 +1,7 @@
 /** The requirements on a store's watches. */
 import { areOfOneExpiry, type Change, type Changes, isPresent } from "#properties/etcd/store/changes.ts"
 import { entryText, eventText, writeText } from "#properties/etcd/store/entry-text.ts"
+import { eventsInOpeningRace, previousValueAtWatchStart } from "#properties/etcd/store/first-events.ts"
 import { entriesOf, type Entry, type EntryOf, isInRange } from "#properties/etcd/store/history.ts"
 import { answeredReads, checkContent, compactionFinder } from "#properties/etcd/store/reads.ts"
 import type { Observed, Requirement, Violation } from "#properties/etcd/store/requirement.ts"
@@ -100,7 +101,12 @@ export const eventMatchesChange: Requirement = {
   *check({ changes, entries }) {
     const compactionOf = compactionFinder(entries)
     const repeated = new Set(changes.idleDeletions.map(({ write }) => `${write.key} ${write.revision}`))
-    for (const { events, opened } of watchesIn(entries)) {
+    const watches = watchesIn(entries)
+    const inOpeningRace = eventsInOpeningRace(
+      watches.map(({ events }) => events),
+      changes
+    )
+    for (const { events, opened } of watches) {
       for (const event of events) {
         const { at_ms, key, revision } = event
         const change = changes.at(key, revision)
@@ -114,11 +120,11 @@ export const eventMatchesChange: Requirement = {
         // The API server lists again if a compaction has removed the previous value.
         const isRemoved = event.previous === null && compactionOf(revision - 1, at_ms) !== undefined
         const previous = isRemoved ? null : (before?.value ?? null)
-        const isRight =
-          event.value === change.value && event.isCreation === isCreation && (isCreation || event.previous === previous)
-        yield isRight
-          ? "held"
-          : { found: entryText(event), expected: eventText({ ...change, isCreation, previous }), entries: [event] }
+        const hasChange = event.value === change.value && event.isCreation === isCreation
+        if (hasChange && (isCreation || event.previous === previous)) yield "held"
+        else if (hasChange && inOpeningRace.has(event)) yield previousValueAtWatchStart
+        else
+          yield { found: entryText(event), expected: eventText({ ...change, isCreation, previous }), entries: [event] }
       }
     }
   }

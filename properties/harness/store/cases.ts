@@ -223,9 +223,13 @@ const storeCases: ReadonlyArray<StoreCase> = [
     group: "watches",
     name: "A watch from a past revision delivers old changes, and then new ones",
     play: async (session) => {
+      const { patient } = session
       const { first } = await lifeCycle(session)
-      const watch = session.patient.client.watch(session.range(), first + 1)
-      await session.patient.awaitEvent(watch, (await lifeCycle(session, "web/b")).last)
+      // One watch may begin without previous values by chance. Two in turn show what the store always does.
+      for (const name of ["web/b", "web/c"]) {
+        const watch = patient.client.watch(session.range(), first + 1)
+        await patient.awaitEvent(watch, (await lifeCycle(session, name)).last)
+      }
     }
   },
   {
@@ -365,6 +369,7 @@ const storeCases: ReadonlyArray<StoreCase> = [
       await session.kill()
       await session.restart()
       const watch = patient.client.watch(session.range(), first + 1)
+      await patient.awaitOpening(watch)
       await patient.awaitEvent(watch, await patient.put(session.key("web/a")), { mayEnd: true })
     }
   }

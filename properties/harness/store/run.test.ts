@@ -42,6 +42,7 @@ const bugs = [
   ["etcd.watch-ordered", "repeats-events", "past-watch"],
   ["etcd.watch-complete", "drops-deletions", "list-and-watch"],
   ["store.event-matches-change", "no-previous", "past-watch"],
+  ["store.event-matches-change", "no-old-previous", "past-watch"],
   ["etcd.progress-notification-ordered", "early-progress", "progress-under-load"],
   ["store.compaction-reported", "hides-compaction", "compacted-revision"],
   ["store.compaction-claim-counted", "no-versions", "two-compactions"],

@@ -23,6 +23,8 @@ export interface Total<Origin = unknown> {
   cases: number
   violations: number
   violatedRuns: number
+  /** The exempted cases, by the name of the exemption. */
+  readonly exempted: Record<string, number>
   undecided?: string | undefined
   /** The violation with the shortest excerpt. */
   example?: Example<Origin>
@@ -42,7 +44,13 @@ export class StoreTally<Origin> {
   readonly totals: ReadonlyArray<Total<Origin>>
 
   constructor(selected: ReadonlyArray<Requirement>) {
-    this.totals = selected.map((requirement) => ({ requirement, cases: 0, violations: 0, violatedRuns: 0 }))
+    this.totals = selected.map((requirement) => ({
+      requirement,
+      cases: 0,
+      violations: 0,
+      violatedRuns: 0,
+      exempted: {}
+    }))
   }
 
   /** Checks a history, and returns the results of the requirements that it violates. */
@@ -55,6 +63,7 @@ export class StoreTally<Origin> {
       const total = this.totals[index]!
       total.cases += checked.cases
       total.violations += checked.violations.length
+      for (const { name } of checked.exempted) total.exempted[name] = (total.exempted[name] ?? 0) + 1
       total.undecided ??= checked.undecided
       if (checked.violations.length > 0) total.violatedRuns++
       for (const violation of checked.violations.slice(0, candidates_max)) {
@@ -67,13 +76,13 @@ export class StoreTally<Origin> {
 }
 
 /** A store is never held without a check of linearizability. */
-export const claimOf = ({ cases, requirement, undecided }: Total): Claim => ({
+export const claimOf = ({ cases, exempted, requirement, undecided }: Total): Claim => ({
   id: requirement.id,
   says: requirement.says,
   kind: requirement.isLiveness ? "leadsTo" : "always",
   isRequested: requirement === keysLinearizable,
   premises: cases,
-  exempted: {},
+  exempted,
   reason: undecided ?? "no request applied to it",
   undecided
 })
