@@ -83,7 +83,7 @@ describe("a trace", () => {
     const recorded = golden
     const replayed = plimsoll("replay", recorded)
     expect(replayed.stderr).toBe("")
-    expect(replayed.stdout).toMatch(/^same: \d+ events, byte for byte/)
+    expect(replayed.stdout).toMatch(/^same: \d+ events, byte for byte \(violated [\w.-]+\)/)
     expect((await inProcess("show", recorded, "--why")).stdout).toContain("✗")
     expect((await inProcess("judge", recorded, "--out", directory)).status).toBeGreaterThan(0)
   })

@@ -161,7 +161,7 @@ const compareEvents = (trace: StoredTrace, flags: ReplayFlags): number => {
   const recurs = result.all.find((broken) => isSameViolation(broken, header.broke))
   if (outcome.same && (!isOfUser || recurs !== undefined)) {
     if (isOfUser && !flags.json) console.log(row("Replayed", outcomeText(recurs), masked(messageOf(recurs!))))
-    return reportBytes(outcome, flags)
+    return reportBytes(outcome, flags, isOfUser ? undefined : recurs)
   }
   if (outcome.same) return compareVerdicts(trace, result, outcome, true, flags)
   // A changed property or chart may end the run later than the trace does. The user's may also end it earlier.

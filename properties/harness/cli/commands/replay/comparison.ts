@@ -9,10 +9,13 @@ import type { Replay } from "#traces/replay.ts"
 
 const clip = (text = "(no such event)"): string => (text.length > 400 ? `${text.slice(0, 399)}…` : text)
 
-export const reportBytes = (outcome: Replay, { json }: Pick<ReplayFlags, "json">): number => {
+/** `recurred` is the violation that the replay has found again, if no earlier line names it. */
+export const reportBytes = (outcome: Replay, { json }: Pick<ReplayFlags, "json">, recurred?: Violation): number => {
   if (json) console.log(JSON.stringify(outcome))
-  else if (outcome.same) console.log(coloured("held", `same: ${plural(outcome.lines, "event")}, byte for byte`))
-  else {
+  else if (outcome.same) {
+    const ending = recurred === undefined ? "" : ` (${outcomeText(recurred)})`
+    console.log(coloured("held", `same: ${plural(outcome.lines, "event")}, byte for byte${ending}`))
+  } else {
     const cause = "the trace was edited, or the simulator is not deterministic"
     console.log(`${row("Recorded", clip(outcome.recorded))}\n${row("Replayed", clip(outcome.replayed))}\n`)
     console.log(coloured("crash", `differs: the replay diverges at event ${outcome.seq}; ${cause}`))
