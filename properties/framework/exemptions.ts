@@ -46,6 +46,13 @@ export const nameTaken: Exemption = {
   reason: "The object that the controller has to create has a fixed name, and another owner's object has that name."
 }
 
+/** Source: pkg/volume/csi/nodeinfomanager; EventsToRegister of pkg/scheduler/framework/plugins, v1.36. */
+export const csiNodeDeleted: Exemption = {
+  name: "csi-node-deleted",
+  reason: "No component reacts to the deletion of a CSINode. The kubelet writes it again only when it starts or a "
+    + "driver registers, and the scheduler requeues no pod."
+}
+
 export const podsChangeByThemselves: Exemption = {
   name: "pods-change-by-themselves",
   reason: "Pods that exit, crash, lack their image or follow a schedule keep causing writes."

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest"
 import { driver } from "#model/objects/volume-constants.ts"
 import { volumesPerNode_max } from "#model/limits/storage.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const drivers = [{ name: driver, nodeID: "one", allocatable: { count: volumesPerNode_max } }]
@@ -17,6 +18,7 @@ const afterDeletion = () =>
 
 it("a kubelet must publish a deleted CSINode again only when it restarts", () => {
   const id = "kubelet.csi-node-limit-published"
-  expect(afterDeletion().check(id)).toBe("held")
-  expect(afterDeletion().event(2_000, "machine/one", started).check(id)).toContain("limit of undefined")
+  expect(afterDeletion().check(id)).toBe("csi-node-deleted")
+  const afterRestart = afterDeletion().event(2_000, "machine/one", started)
+  expectNearMiss("csi-node-deleted", afterRestart.check(id)).toContain("limit of undefined")
 })

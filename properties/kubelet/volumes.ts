@@ -9,6 +9,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { claimsOf, contentOf, driver } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { isNodeReady, isRunning } from "#properties/kubelet/facts.ts"
+import { csiNodeDeleted } from "#properties/framework/exemptions.ts"
 import type { History } from "#properties/framework/history.ts"
 import { refOfKey } from "#properties/framework/object-ref.ts"
 import { about, always, type Context, eventually, type LineOf, type Property } from "#properties/framework/property.ts"
@@ -93,10 +94,7 @@ const usesNoMore = eventually({
     || `has no pod with a claim, but its volumesInUse lists ${status.volumesInUse!.join(", ")}`
 })
 
-/**
- * The kubelet writes its CSINode only when it starts or a driver registers, so one that was deleted since still counts.
- * Source: pkg/volume/csi/nodeinfomanager/nodeinfomanager.go, v1.36.
- */
+/** The Node's CSINode, or the last version of one that was deleted since the kubelet started. */
 const publishedCsiNode = ({ now, processes }: History, name: string): Objects["csinodes"] | undefined => {
   const [last, before] = now.csinodes.history(name)
   const isDeletedSinceStart = last !== undefined && last.seq > processes.get(`kubelet/${name}`)!.started
@@ -105,7 +103,7 @@ const publishedCsiNode = ({ now, processes }: History, name: string): Objects["c
 
 /** Once any volume has been created, every node is expected to have the CSI driver. */
 const publishesVolumeLimit = eventually("kubelet.csi-node-limit-published",
-  "at quiescence each node with a CSI driver publishes its volume limit", [], (history) => {
+  "at quiescence each node with a CSI driver publishes its volume limit", [], (history, _, exempted) => {
     let hasVolumes = false
     return {
       line: () => void (hasVolumes = true),
@@ -121,7 +119,9 @@ const publishesVolumeLimit = eventually("kubelet.csi-node-limit-published",
               `Node ${name} has a CSI volume limit of ${count}; expected ${volumesPerNode_max}`)
           }
         }
-        return names.length
+        const deleted = names.filter((name) => history.now.csinodes.named(name) === undefined)
+        deleted.forEach(() => exempted?.(csiNodeDeleted))
+        return names.length - deleted.length
       }
     }
   }, ["volume.created"])

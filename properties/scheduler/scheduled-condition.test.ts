@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const scheduler = "scheduler/0"
@@ -14,6 +15,6 @@ const afterPlacing = (uid) =>
     .check("scheduler.unschedulable-pod-reported")
 
 it("the reason of a failed attempt stays due until that pod itself is placed", () => {
-  expect(afterPlacing("web")).toBe("held")
-  expect(afterPlacing("other")).toContain("expected PodScheduled=False")
+  expect(afterPlacing("web")).toBe("placed-before-report")
+  expectNearMiss("placed-before-report", afterPlacing("other")).toContain("expected PodScheduled=False")
 })

@@ -103,7 +103,13 @@ export const conditionIsTrue = (history: History): (line: Line) => MonitorResult
 /** A lost write is repeated at the next attempt. */
 export const reported_ms = slow(flush_ms) + retried_ms
 
-export const reasonIsReported: LeadsTo["make"] = (history) => {
+const placedBeforeReport: Exemption = {
+  name: "placed-before-report",
+  reason: "The scheduler repeats a lost condition only when the pod fails again. A pod that it has placed since can "
+    + "wait ten minutes for its volumes without that condition."
+}
+
+export const reasonIsReported: LeadsTo["make"] = (history, _, exempted) => {
   const { now } = history
   const attempts = history.part(Attempts)
   const unreported = new Map<string, Obligation & { readonly finding: Finding }>()
@@ -117,8 +123,10 @@ export const reasonIsReported: LeadsTo["make"] = (history) => {
   return {
     line: (line) => {
       const { actor: by, at_ms, entity, event, seq } = line
-      // The pod is no longer unschedulable, although its binding may wait for volumes for ten minutes.
-      if (event.type === "scheduling.placed") return void unreported.delete(event.uid)
+      if (event.type === "scheduling.placed") {
+        if (unreported.delete(event.uid)) exempted?.(placedBeforeReport)
+        return 0
+      }
       const uid = event.type === "scheduling.failed" ? event.uid : entity
       const before = unreported.get(uid)
       const finding = event.type === "scheduling.failed" ? findingOf(event, at_ms) : before?.finding

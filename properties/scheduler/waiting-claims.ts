@@ -10,6 +10,7 @@ import type { Line } from "#model/events.ts"
 import { nodeOf } from "#model/scheduler/fit.ts"
 import { hasInterPodConstraints } from "#model/scheduler/inter-pod-constraints.ts"
 import { ByActor } from "#properties/framework/by-actor.ts"
+import { csiNodeDeleted } from "#properties/framework/exemptions.ts"
 import type { History } from "#properties/framework/history.ts"
 import { viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { about, isViolation, type MonitorResult, satisfied } from "#properties/framework/property.ts"
@@ -55,8 +56,9 @@ export const podsWithClaimsAreRequeued = (history: History): (line: Line) => Mon
     const cycle = expectedCycle(history, snapshots, actor, uid, Infinity)
     if (!("pod" in cycle)) return undefined
     if (cycle.around.placed.some(({ pod: other }) => hasInterPodConstraints(other))) return 0
+    if (cycle.feasible.length === 0) return satisfied
     const node = cycle.feasible.find(({ name }) => !hasLostCsiNode(history, name, uid))
-    return node === undefined ? satisfied
+    return node === undefined ? csiNodeDeleted
       : about([pod],
         `${actor} left pod ${pod.metadata.name} unschedulable although its claims are usable on ${node.name}`)
   }
