@@ -46,8 +46,8 @@ export const buildNotice = (say: ModeContext["say"]): (() => void) => {
     if (isSaid) return
     isSaid = true
     say(
-      "Go must first compile the real component. From empty caches, one component of Kubernetes takes about " +
-        "13 CPU minutes and 3.5 GB of disk. --minutes does not count this, and later commands reuse the result."
+      "Go must first compile the real component. From empty caches, the scheduler of Kubernetes takes about " +
+        "7 CPU minutes and 2.3 GB of disk. --minutes does not count this, and later commands reuse the result."
     )
   }
 }
