@@ -32,7 +32,8 @@ const digests = new Map([
   [21, "2f8207890c936391"],
   [22, "2f8207890c936391"],
   [23, "2f8207890c936391"],
-  [24, "8ed1a0926cb16f52"]
+  [24, "8ed1a0926cb16f52"],
+  [25, "6e49423b0bbdff8e"]
 ])
 
 it("the simulator writes the bytes of its version", () => {
