@@ -1,6 +1,7 @@
 /**
  * The strategy for services. services/allocation.ts allocates their IPs and ports beforehand.
  * Source: kubernetes registry/core/service/strategy.go.
+ * Deviates: A Service of the type ExternalName shows a stored internalTrafficPolicy. Kubernetes hides it on each read.
  */
 import type { Strategy } from "#impl/api-server/registry/strategy.ts"
 import type { Service } from "#model/objects/service.ts"
