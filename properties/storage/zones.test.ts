@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { broken, Commits, type Given, named, nodeOf, podOf } from "#properties/testing/history.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { zones } from "#properties/storage/zones.ts"
 
 const property = named(zones, "scheduler.volume-topology-respected")
@@ -45,4 +46,27 @@ it.each([["a__b", true], ["a____c", true], ["a__c", false]])("the zones %s inclu
     [1, "scheduler/0", { type: "podBinding.began", node: "n" }, "u"],
     [1, "scheduler/0", { type: "request.sent", subresource: "binding", key: "default/p" }, "1.1"]])
   expect(message === undefined).toBe(holds)
+})
+
+it("a label does not count for a volume that the cycle found pre-bound to an unbound claim", () => {
+  const volume = { ...inZone("PersistentVolume", "v", "a"), spec: { claimRef: { namespace: "default", name: "data" } } }
+  const sent = (order: ReadonlyArray<string>) => {
+    const commits = new Commits()
+    const reported = (): Given =>
+      [1, "scheduler/0", { type: "reflector.reported", resourceVersion: commits.revision }, claims]
+    const steps = {
+      provision: () => [commits.put(1, "persistentvolumes", volume), commits.put(1, claims, claimOf("old"))],
+      observe: () => [reported()],
+      begin: () => [began]
+    }
+    return broken(property, [commits.put(0, "nodes", inZone("Node", "n", "b")),
+      commits.put(0, "pods", podOf("p", "u", { volumes: [{ persistentVolumeClaim: { claimName: "data" } }] })),
+      commits.put(0, claims, { ...claimOf("old"), spec: {} }), reported(), ...order.flatMap((step) => steps[step]()),
+      [1, "scheduler/0", { type: "scheduling.placed", uid: "u", node: "n" }],
+      [1, "scheduler/0", { type: "podBinding.began", node: "n" }, "u"],
+      [1, "scheduler/0", { type: "request.sent", subresource: "binding", key: "default/p" }, "1.1"]])
+  }
+  expect(sent(["provision", "begin", "observe"])).toBeUndefined()
+  expectNearMiss("zone-only-in-label", sent(["provision", "observe", "begin"])).toContain("its volumes are in a")
+  expectNearMiss("zone-only-in-label", sent(["begin", "provision"])).toContain("its volumes are in a")
 })

@@ -34,21 +34,31 @@ const since = <T>(versions: Iterable<Version<T>>, cacheRevision: number): Readon
   return found
 }
 
-/**
- * True for a volume that was unbound and has a zone only by its label. A scheduler may bind it on any node, because it
- * checks only the node affinity of unbound volumes, and the labels only of bound ones.
- * Source: FindMatchingVolume in component-helpers/storage/volume; getPVbyPod in plugins/volumezone, v1.36.
- */
-const isBindableAnywhere = (volume: PersistentVolume): boolean =>
-  volume.spec.nodeAffinity === undefined && annotationOf(volume, boundByController) !== undefined
-
 /** The chosen node, and the revisions of that Node, the claims and the volumes that the cycle had observed. */
 interface Choice {
   readonly name: string
   readonly node: number
   readonly claims: number
   readonly volumes: number
+  /** The cycle's first event. */
+  readonly began: number
 }
+
+/** True if the cycle can have observed the volume with its claimRef, but the claim without its volumeName. */
+const wasOnlyPreBound = ({ now }: History, { metadata, spec }: PersistentVolume, choice: Choice): boolean => {
+  if (spec.claimRef === undefined || now.persistentvolumes.first(metadata.uid)!.seq > choice.began) return false
+  const claim = now.persistentvolumeclaims.history(`${spec.claimRef.namespace}/${spec.claimRef.name}`)
+  return since(claim, choice.claims).some((version) => !version.spec.volumeName)
+}
+
+/**
+ * True for a volume that has a zone only by its label, and that the scheduler matched with an unbound claim. It may do
+ * so on any node, because it then checks only the node affinity. It checks the labels only for a bound claim.
+ * Source: FindMatchingVolume in component-helpers/storage/volume; getPVbyPod in plugins/volumezone, v1.36.
+ */
+const isBindableAnywhere = (history: History, volume: PersistentVolume, choice: Choice): boolean =>
+  volume.spec.nodeAffinity === undefined
+    && (annotationOf(volume, boundByController) !== undefined || wasOnlyPreBound(history, volume, choice))
 
 /** Checked when the scheduler sends the binding, since claims may become bound while it waits for them. */
 const boundInZone = (history: History): (line: Line) => MonitorResult => {
@@ -60,8 +70,9 @@ const boundInZone = (history: History): (line: Line) => MonitorResult => {
     if (!actor.startsWith("scheduler/")) return undefined
     if (event.type === "podBinding.began") {
       const attempt = attempts.at(line)
-      const observed = (resource: string): number => informers.revision(actor, resource, attempt?.began.seq ?? 0)
-      chosen.set(actor, entity, { name: event.node, node: attempt?.nodeRevision ?? 0,
+      const began = attempt?.began.seq ?? 0
+      const observed = (resource: string): number => informers.revision(actor, resource, began)
+      chosen.set(actor, entity, { name: event.node, node: attempt?.nodeRevision ?? 0, began,
         claims: observed("persistentvolumeclaims"), volumes: observed("persistentvolumes") })
     }
     if (event.type !== "request.sent" || event.subresource !== "binding") return undefined
@@ -74,7 +85,7 @@ const boundInZone = (history: History): (line: Line) => MonitorResult => {
       && volumes.every(({ metadata }) => hasOneUid(now.persistentvolumes.history(metadata.name), choice.volumes))
     if (zones.length === 0) return undefined
     if (!areKnown) return recreatedObject
-    if (volumes.some(isBindableAnywhere)) return zoneOnlyInLabel
+    if (volumes.some((volume) => isBindableAnywhere(history, volume, choice))) return zoneOnlyInLabel
     const { name } = choice
     const isInZone = since(now.nodes.history(name), choice.node).some((node) =>
       volumes.every((volume) => isInPlace(volume, node)))
