@@ -15,7 +15,7 @@ it("a kubelet may preempt a pod for a second after its deletion, but no longer",
     ({ entity, seq }) => entity === preempted.event.victims[0] && seq < preempted.seq
   )
 
-  /** The informer's reports are left out, so only the time can excuse the victim. */
+  /** The informer's reports are left out, so the exemption depends only on the age of the deletion. */
   const afterDeletion = (before_ms) => {
     const earlier = events.lines.filter(({ event, seq }) => seq < preempted.seq && event.type !== "reflector.reported")
     const revision = earlier.findLast(({ event }) => event.type.startsWith("object.")).event.revision + 1

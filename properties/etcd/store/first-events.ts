@@ -24,8 +24,9 @@ const hasPrevious = ({ previous }: Event): boolean => previous !== null
  * etcd sends nothing on a watch until the race is over. So the race cannot affect a write that began after the watch's
  * first event arrived, or an event after one with a previous value.
  *
- * The race is rare. No event is returned if the store never sends a previous value, or if most of its watches begin
- * without one. A single watch does not show which of those is the case, so it does not count as most.
+ * The race is rare, so it does not explain a store that omits the values as a rule. No event is returned if the history
+ * has no previous value at all. Neither is one if the watches that begin without one outnumber the others by two or
+ * more. The margin allows the race in a history with a single watch.
  */
 export const eventsInOpeningRace = (
   watches: ReadonlyArray<ReadonlyArray<Event>>,
