@@ -116,12 +116,8 @@ export class ControlPlane {
     const patchType = Array.isArray(body) ? "application/json-patch+json" : "application/merge-patch+json"
     const headers = { "content-type": method === "PATCH" ? patchType : "application/json" }
     const options = { host: "127.0.0.1", port: this.#ports[0], method, path, headers, ca: serving.cert, ...admin }
-    const attempt = (): Promise<IncomingMessage> => new Promise((resolve, reject) => {
-      const sent = request({ ...options, agent: this.#agent }, resolve)
-      // The server may have closed an idle connection while the test kept this process busy.
-      sent.on("error", (error) => sent.reusedSocket ? resolve(attempt()) : reject(error)).end(JSON.stringify(body))
-    })
-    const response = await attempt()
+    const response = await new Promise<IncomingMessage>((resolve, reject) =>
+      request({ ...options, agent: this.#agent }, resolve).on("error", reject).end(JSON.stringify(body)))
     return { code: response.statusCode!, warning: response.headers.warning ?? "", content: await text(response) }
   }
 
