@@ -89,15 +89,26 @@ it("applies JSON patches alike", async () => {
     await send("POST", collection, { metadata, revision: 1, data: {} })
     const results = []
     for (const operation of fc.sample(operations, { seed, numRuns: 300 })) {
-      const { answer, code } = await send("PATCH", `${collection}/patched?dryRun=All`, [operation])
+      const response = await send("PATCH", `${collection}/patched?dryRun=All`, [operation]).catch((error) => {
+        // kube-apiserver 1.34 can panic on a test without a value, and then closes the connection.
+        // Source: Patch.test in gopkg.in/evanphx/json-patch.v4, v4.12.0.
+        const isPanic = operation.op === "test" && operation.value === undefined && error.code === "ECONNRESET"
+        if (send !== toReal || !isPanic) throw error
+      })
+      if (response === undefined) {
+        results.push(undefined)
+        continue
+      }
+      const { answer, code } = response
       const { annotations, finalizers, labels } = (answer as { metadata: typeof metadata }).metadata
       results.push({ operation, code, annotations, finalizers, labels })
     }
     return results
   }
-  const expected = await outcomes(toReal)
+  const real = await outcomes(toReal)
+  const expected = real.filter((outcome) => outcome !== undefined)
   expect(new Set(expected.map(({ code }) => code))).toEqual(new Set([200, 422]))
-  expect(await outcomes(toSimulated)).toEqual(expected)
+  expect((await outcomes(toSimulated)).filter((_, index) => real[index] !== undefined)).toEqual(expected)
 }, 300_000)
 
 it.each(yamlCases)("kubectl reads %j as the unit test expects", (text, value) => {
