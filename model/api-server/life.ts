@@ -5,7 +5,7 @@
  * Source: apiserver registry/rest/delete.go, v1.36.
  */
 import {
-  graceIsOver, isLawfulRemoval, isStillHeld, isUnheld, objectFault, objectOf, type ObjectEvent, remember,
+  graceIsOver, isHeldOnlyByCollector, isLawfulRemoval, isStillHeld, objectFault, objectOf, type ObjectEvent, remember,
   type Remembered
 } from "#model/api-server/object-laws.ts"
 import { type Explained, explained, firstCause, type Rules } from "#model/api-server/rules.ts"
@@ -36,7 +36,9 @@ export const objectActions = {
     remember(event))
 }
 
-const removalAtOnce: Rules<[Remembered]> = [["it has finalizers and was never marked for deletion", isUnheld]]
+const removalAtOnce: Rules<[Remembered]> = [
+  ["it has finalizers and was never marked for deletion", isHeldOnlyByCollector]
+]
 export const removalAtLast: Rules<[Remembered]> = [
   ["it was never marked for deletion", ({ deletionTimestamp }) => deletionTimestamp !== undefined],
   ["it is removed while its grace period is not 0", graceIsOver]
@@ -69,7 +71,7 @@ export const endings = (isLawful: (args: Args) => boolean, { requires = "", rule
     `The event is a valid update${requires}. The object is not live.`,
     (args: Args) => !isLive(args.event) && isLawful(args), why, rules
   ),
-  isRemovedAtOnce: removalIf("and context.finalizers is empty", removalAtOnce),
+  isRemovedAtOnce: removalIf('and context.finalizers has none but "orphan" and "foregroundDeletion"', removalAtOnce),
   isRemovedAtLast: removalIf(afterGrace, removalAtLast)
 })
 

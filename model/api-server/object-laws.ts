@@ -244,6 +244,9 @@ export const objectFault = (before: Remembered, event: ObjectEvent): string | un
 
 /** A live object is removed at once only if it has no finalizers. */
 export const isUnheld = (before: Remembered): boolean => before.finalizers.length === 0
+/** A DELETE with the policy Background drops the garbage collector's finalizers without storing that change. */
+export const isHeldOnlyByCollector = (before: Remembered): boolean =>
+  before.finalizers.every((finalizer) => collectorFinalizers.includes(finalizer))
 /**
  * A terminating object may be removed once its grace period is 0. The store never shows its finalizers empty: the
  * update that removes the last one deletes the object instead (see chart api-server.finalization).

@@ -22,6 +22,10 @@ export const deletionSteps = {
           Foreground, in place of the other one. Add neither to an Event, or to a terminating pod whose grace period
           stays as it is.`
       },
+      background: {
+        text: `For the \`propagationPolicy\` Background, drop the finalizers \`orphan\` and \`foregroundDeletion\` before you
+          decide whether the object stays.`
+      },
       collection: { text: "On a DELETE of a collection, delete each object that the selectors of the request match." }
     },
     notes: ["The garbage collector does the rest of a propagation policy."],

@@ -59,7 +59,10 @@ export const deletions: ReadonlyArray<ProtocolSituation> = [
           created(post(maps, map({}, { name }))),
           deleted(remove(`${maps}/${name}`, { propagationPolicy }), {
             "api.delete/policy": { metadata: { finalizers: [finalizer] } }
-          })
+          }),
+          created(post(maps, map({}, { name: `not-${name}`, finalizers: [finalizer] }))),
+          deleted(remove(`${maps}/not-${name}`, { propagationPolicy: "Background" })),
+          absent(`${maps}/not-${name}`, "api.delete/background")
         ]
       }
     )

@@ -93,7 +93,9 @@ const manifestOf = (resource: string, object: ApiObject): ScriptObject => {
 }
 
 const deletionOf = (target: Target, { kind, metadata }: ApiObject): Step => {
-  const { deletionGracePeriodSeconds, finalizers = [] } = metadata
+  const { deletionGracePeriodSeconds, deletionTimestamp } = metadata
+  // An object that is removed at once shows the finalizers that the deletion has dropped.
+  const finalizers = deletionTimestamp === undefined ? [] : (metadata.finalizers ?? [])
   const isForced = kind === "Pod" && deletionGracePeriodSeconds === 0
   return {
     type: "delete",
