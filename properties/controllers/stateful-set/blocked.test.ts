@@ -49,3 +49,20 @@ it("the revision that is rolled out is in use, even if another has its number", 
   expect(withRevisions("a", "b")).toBe("held")
   expect(withRevisions("a", "b", "c")).toContain("has 1 unused")
 })
+
+it("after a terminating claim is gone, the creation of its pod may wait for a back-off of a like length", () => {
+  const spec = { replicas: 1, selector: { matchLabels: {} }, volumeClaimTemplates: [{ metadata: { name: "data" } }] }
+  const set = objectOf("StatefulSet", "db", { spec, status: { observedGeneration: 1 } })
+  const claim = objectOf("PersistentVolumeClaim", "data-db-0", {}, { deletionTimestamp: "2026-01-01T00:01:40Z" })
+  const withoutPodUntil = (end_ms) =>
+    new Outcomes()
+      .led()
+      .put(100_000, "persistentvolumeclaims", claim)
+      .put(100_100, "statefulsets", set)
+      .drop(130_000, "persistentvolumeclaims", claim)
+      .put(end_ms - 1_000, "leases", objectOf("Lease", "other"))
+      .write(end_ms, "delete", "statefulsets", set)
+      .check("stateful-set.pods-managed-promptly")
+  expect(withoutPodUntil(160_000)).toBe("claim-terminating")
+  expect(withoutPodUntil(200_000)).toContain("has no pod db-0")
+})

@@ -14,8 +14,7 @@ import { beginsDeletion, isClaimable, isDisrupted, keyOfOwner, podSetsOf } from 
 import { retryAfterUnobservedClaim_ms } from "#properties/controllers/stateful-set/unobserved-claims.ts"
 import { lag_ms } from "#properties/framework/specification/recent.ts"
 import { revisionsWithTemplate } from "#properties/controller/revisions.ts"
-import { blockedSync, claimTerminating } from "#properties/controllers/stateful-set/blocked.ts"
-import { claimKeys } from "#properties/controllers/stateful-set/claims.ts"
+import { blockedSync, claimsBlockUntil_ms, claimTerminating } from "#properties/controllers/stateful-set/blocked.ts"
 import { isUp, nameOf, setOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { retryBackoff } from "#properties/framework/exemptions.ts"
 import { committed, type History } from "#properties/framework/history.ts"
@@ -104,29 +103,6 @@ const viewsOf = ({ pods }: Stored, set: StatefulSet, origin: Origin<Write>): Rea
     possibleRevisions(set, origin).map((revisions) => viewWith(set, owned, revisions, origin))
   )
 
-/**
- * A sync ends at a claim that is terminating, or that belongs to an earlier pod. Returns when the last such claim was
- * removed or changed, and Infinity while there is one.
- * Source: pkg/controller/statefulset/stateful_pod_control.go PodClaimIsStale, createPersistentVolumeClaims, v1.36.
- */
-const claimsBlockUntil_ms = ({ now }: History, set: StatefulSet): number => {
-  const count = (set.spec.volumeClaimTemplates ?? []).length === 0 ? 0 : (set.spec.replicas ?? 1)
-  let until_ms = -Infinity
-  for (let ordinal = startOf(set); ordinal < startOf(set) + count; ordinal++) {
-    const name = `${set.metadata.name}-${ordinal}`
-    for (const key of claimKeys(set, name)) {
-      const versions = [...now.persistentvolumeclaims.history(key)]
-      const blocking = versions.findIndex(
-        ({ object }) =>
-          object !== undefined &&
-          (hasDeletionTimestamp(object) || object.metadata.ownerReferences?.some(({ kind }) => kind === "Pod"))
-      )
-      if (blocking >= 0) until_ms = Math.max(until_ms, versions[blocking - 1]?.at_ms ?? Infinity)
-    }
-  }
-  return until_ms
-}
-
 const waits = (history: History, set: StatefulSet, work: string): ReadonlyArray<Postponement> => {
   if (isNamespaceTerminating(history, set.metadata.namespace)) {
     return [{ exemption: namespaceTerminating, until_ms: Infinity }]
@@ -135,7 +111,7 @@ const waits = (history: History, set: StatefulSet, work: string): ReadonlyArray<
   if (work !== "creation" && work !== "deletion") return [retry]
   const blocked = blockedSync(history, set)
   if (blocked !== undefined) return [{ exemption: blocked, until_ms: Infinity }]
-  return [retry, { exemption: claimTerminating, until_ms: claimsBlockUntil_ms(history, set) }]
+  return [retry, { exemption: claimTerminating, until_ms: claimsBlockUntil_ms(history, statefulSetController, set) }]
 }
 
 /**

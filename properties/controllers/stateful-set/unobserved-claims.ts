@@ -3,35 +3,47 @@
  * claim triggers no sync, so the controller then still waits for its back-off.
  * Source: pkg/controller/statefulset/stateful_set.go sync (EnsureReady), v1.36.
  */
+import type { Pod } from "#model/objects/pod.ts"
 import type { StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
 import { claimKeys } from "#properties/controllers/stateful-set/claims.ts"
 import type { History } from "#properties/framework/history.ts"
 import { viewLag_ms } from "#properties/framework/history/bounds.ts"
+import type { Period } from "#properties/framework/history/periods.ts"
 import type { AnyComponent } from "#properties/framework/specification/component.ts"
 import { delayAfter_ms } from "#properties/framework/specification/unseen-failures.ts"
 
-/** The end of that back-off for an external controller; -Infinity if no fault has delayed the event of a claim. */
-export const retryAfterUnobservedClaim_ms = (
-  { able, now, views }: History,
-  component: Pick<AnyComponent, "backoff_ms" | "part">,
-  set: StatefulSet
-): number => {
-  if (!views.isExternal(component.part)) return -Infinity
-  const { uid } = set.metadata
-  const pods = [...now.pods.changedBy("owner", uid, 0)].flatMap((pod) => now.pods.known(pod) ?? [])
+export type Retrying = Pick<AnyComponent, "backoff_ms" | "part">
+
+const podsOf = ({ now }: History, { metadata }: StatefulSet): ReadonlyArray<Pod> =>
+  [...now.pods.changedBy("owner", metadata.uid, 0)].flatMap((pod) => now.pods.known(pod) ?? [])
+
+/**
+ * The retry after a claim has failed each sync of the period. Each commit of the set or of its pods triggers a sync. So
+ * it lengthens the back-off during the period, and ends the wait after it.
+ */
+export const retryAfterClaim_ms = (history: History, component: Retrying, set: StatefulSet, period: Period): number => {
+  const { pods, statefulsets } = history.now
+  const { from_ms, to_ms } = period
   const triggers = [
-    ...now.statefulsets.versions(uid),
-    ...pods.flatMap(({ metadata }) => now.pods.versions(metadata.uid))
-  ]
-  const commits = pods
+    ...statefulsets.versions(set.metadata.uid),
+    ...podsOf(history, set).flatMap(({ metadata }) => pods.versions(metadata.uid))
+  ].map(({ at_ms }) => at_ms)
+  const during = triggers.filter((at_ms) => at_ms >= from_ms && at_ms <= to_ms)
+  const later = triggers.filter((at_ms) => at_ms > to_ms)
+  return Math.min(to_ms + delayAfter_ms(component, to_ms - from_ms, during.length), ...later)
+}
+
+/** The end of that back-off for an external controller; -Infinity if no fault has delayed the event of a claim. */
+export const retryAfterUnobservedClaim_ms = (history: History, component: Retrying, set: StatefulSet): number => {
+  const { able, now, views } = history
+  if (!views.isExternal(component.part)) return -Infinity
+  const commits = podsOf(history, set)
     .flatMap(({ metadata }) => claimKeys(set, metadata.name))
     .flatMap((key) => [...now.persistentvolumeclaims.history(key)])
   const retries_ms = commits.map(({ at_ms }) => {
     const observed_ms = able.actedBy_ms("external", at_ms, "persistentvolumeclaims")
-    const later = triggers.filter((trigger) => trigger.at_ms >= at_ms)
-    const isSyncedAgain = later.some((trigger) => trigger.at_ms > observed_ms)
-    if (observed_ms <= at_ms + viewLag_ms || isSyncedAgain) return -Infinity
-    return observed_ms + delayAfter_ms(component, observed_ms - at_ms, later.length)
+    if (observed_ms <= at_ms + viewLag_ms) return -Infinity
+    return retryAfterClaim_ms(history, component, set, { from_ms: at_ms, to_ms: observed_ms })
   })
   return Math.max(-Infinity, ...retries_ms)
 }
