@@ -2,6 +2,8 @@
  * work-queue: keys to be reconciled, each by one worker at a time. Spec: model/work-queue.ts.
  *
  * Plain state with one mailbox-like cell per waiting worker; only `take` is an Effect.
+ * Deviates: The retries of every queue share its token bucket. In Kubernetes, the queues of Jobs, autoscalers and load
+ * balancers have no bucket.
  */
 import { Effect } from "effect"
 import { exponentialBackoff_ms } from "#impl/backoff.ts"

@@ -9,7 +9,6 @@ import { controllerOf } from "#model/controller.ts"
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf, kinds } from "#model/kinds.ts"
 import { expectationsTimeout_ms } from "#model/limits/controller.ts"
-import { backoff_ms } from "#model/work-queue.ts"
 import { ByActor } from "#properties/framework/by-actor.ts"
 import { type Controller, isCollectors, keyIn, objectsOf, ownersAffected } from "#properties/controller/description.ts"
 import { PendingExpectations } from "#properties/controller/waiting.ts"
@@ -158,7 +157,7 @@ const hasTrigger = (controller: Controller) => (history: History) => {
     const key = keyIn(queue, entity)
     if (key === undefined) return undefined
     // The retry timer fires even if a sync has succeeded since.
-    if (event.type === "retry.postponed") arm(key, at_ms + backoff_ms(queue, event.failures))
+    if (event.type === "retry.postponed") arm(key, at_ms + history.backoffs.of(queue, key))
     // The controller syncs again when its expectations expire.
     const expected = event.type === "sync.ended" ? waits.since(actor, entity) : undefined
     arm(key, expected && expected.at_ms + expectationsTimeout_ms)

@@ -4,7 +4,9 @@
  */
 import type { Line } from "#model/events.ts"
 import { backoff_ms } from "#model/work-queue.ts"
+import { ByActor } from "#properties/framework/by-actor.ts"
 import { slow } from "#properties/framework/history/bounds.ts"
+import { RetryBucket } from "#properties/framework/history/retry-bucket.ts"
 import { ValueHistory } from "#properties/framework/history/value-history.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
 
@@ -15,6 +17,8 @@ export class Backoffs {
   readonly #byProcess = new Map<string, Map<string, ValueHistory<number>>>()
   /** By "<queue>:<key>": when the back-off after its latest failure ends, in whichever process. */
   readonly #ends_ms = new Map<string, ValueHistory<number>>()
+  /** By process and queue. */
+  readonly #buckets = new ByActor<RetryBucket>()
 
   constructor(moment: Moment) {
     this.#moment = moment
@@ -23,12 +27,17 @@ export class Backoffs {
   onEvent({ actor, at_ms, entity, event, seq }: Line): void {
     if (event.type === "process.crashed" || event.type === "process.stopped") {
       for (const key of this.#byProcess.get(event.process)?.values() ?? []) if (key.newest > 0) key.set(seq, 0)
+      this.#buckets.forget(event.process)
     } else if (event.type === "retry.postponed") {
       let keys = this.#byProcess.get(actor)
       if (keys === undefined) this.#byProcess.set(actor, keys = new Map())
       let key = keys.get(entity)
       if (key === undefined) keys.set(entity, key = new ValueHistory(0))
-      key.set(seq, backoff_ms(entity.slice(0, entity.indexOf(":")), event.failures))
+      const queue = entity.slice(0, entity.indexOf(":"))
+      const bucket = this.#buckets.get(actor, queue) ?? new RetryBucket()
+      this.#buckets.set(actor, queue, bucket)
+      bucket.take(at_ms)
+      key.set(seq, Math.max(backoff_ms(queue, event.failures), bucket.wait_ms(at_ms)))
       const end = this.#ends_ms.get(entity) ?? new ValueHistory(-Infinity)
       this.#ends_ms.set(entity, end)
       end.set(seq, at_ms + slow(key.newest))
