@@ -3,15 +3,17 @@
  * subject. Nothing here comes from the component's own account of its queue.
  */
 import type { Line } from "#model/events.ts"
-import { controllerRate_per_s, queueBurst, queueRate_per_s } from "#model/limits/client.ts"
+import { controllerRate_per_s } from "#model/limits/client.ts"
 import type { History } from "#properties/framework/history.ts"
 import { slow, viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { externalActor, kindOfProcess } from "#properties/framework/history/clients.ts"
 import type { Request } from "#properties/framework/history/requests.ts"
+import { RetryBucket } from "#properties/framework/history/retry-bucket.ts"
 import type { Sync } from "#properties/framework/history/syncs.ts"
 import { Busy } from "#properties/framework/specification/busy.ts"
 import type { AnyComponent, Observer } from "#properties/framework/specification/component.ts"
 import type { Failure } from "#properties/framework/specification/failure.ts"
+import { SlowStarts } from "#properties/framework/specification/slow-starts.ts"
 
 type Cause = Omit<Failure, "at_ms" | "retry_ms">
 
@@ -56,16 +58,17 @@ export class Attempts {
   readonly #history: History
   readonly #component: AnyComponent
   readonly #keysOf: Observer<never, never>["keysOf"]
+  readonly #slowStarts: SlowStarts
   readonly #streaks = new Map<string, Streak>()
   /** By "<actor> <entity>": the requests and reads in flight, each with its sync. */
   readonly #inFlight = new Map<string, Sync<Request> | undefined>()
-  /** When the work queue's token bucket has made up for all its tokens. */
-  #queueRefilled_ms = 0
+  readonly #retries = new RetryBucket()
 
   constructor(history: History, component: AnyComponent, keysOf: Observer<never, never>["keysOf"]) {
     this.#history = history
     this.#component = component
     this.#keysOf = keysOf
+    this.#slowStarts = new SlowStarts(history, keysOf)
   }
 
   onEvent(line: Line): void {
@@ -75,6 +78,7 @@ export class Attempts {
     } else if (event.type === "process.crashed" || event.type === "process.stopped") {
       const sender = event.process.endsWith("/external") ? externalActor : event.process
       for (const name of this.#inFlight.keys()) if (name.startsWith(`${sender} `)) this.#finish(name, at_ms)
+      this.#slowStarts.forget(sender)
     } else if (event.type === "sync.stale") this.#notePostponement(line, event)
     else if (event.type === "request.sent" || event.type === "liveRead.began" || event.type === "cloudCall.sent") {
       const sync = this.#history.requests.syncAt(line)
@@ -108,8 +112,9 @@ export class Attempts {
   }
 
   #start(name: string, line: Line, sync: Sync<Request> | undefined): void {
+    const isInBatch = !this.#inFlight.has(name) && this.#slowStarts.take(line, sync)
     this.#inFlight.set(name, sync)
-    this.busy.begin(name, line, sync?.key)
+    this.busy.begin(name, line, sync?.key, isInBatch)
   }
 
   #finish(name: string, at_ms: number): void {
@@ -135,9 +140,10 @@ export class Attempts {
     if (event.type === "liveRead.ended" && event.revision !== undefined) return
     if (event.type === "cloudCall.ended" && event.response.type !== "failed") return
     const code = event.type === "request.answered" ? event.code : 0
+    const request = this.#history.requests.at(line)
+    if (code > 0 && request !== undefined) this.#slowStarts.noteResponse(request, code)
     if (code > 0 && code < 300) return
     const isDelayed = this.#history.able.wasDelayed(kindOfProcess(actor), at_ms, at_ms + 1)
-    const request = this.#history.requests.at(line)
     const isCreation = request?.event.verb === "create" && request.event.subresource === undefined
     const isNameTaken = code === 409 && isCreation
     const isRefusal = (isNameTaken || (code >= 400 && code < 500 && !transientCodes.includes(code))) && !isDelayed
@@ -174,9 +180,8 @@ export class Attempts {
 
   /** Lengthens the key's next back-off, and starts none. */
   notePossibleFailure(key: string): void {
-    const { at_ms } = this.#history
     this.#streakOf(key).count++
-    this.#queueRefilled_ms = Math.max(this.#queueRefilled_ms, at_ms) + 1_000 / queueRate_per_s
+    this.#retries.take(this.#history.at_ms)
   }
 
   #streakOf(key: string): Streak {
@@ -191,7 +196,7 @@ export class Attempts {
     const streak = this.#streakOf(key)
     if (sync === undefined || sync !== streak.lastSync) this.notePossibleFailure(key)
     streak.lastSync = sync
-    const throttled_ms = this.#queueRefilled_ms - at_ms - (1_000 * queueBurst) / queueRate_per_s
+    const throttled_ms = this.#retries.wait_ms(at_ms)
     // A sync can also fail without a failed request, as when its owner turns out to be terminating.
     const retry_ms = at_ms + slow(Math.max(this.#component.backoff_ms(streak.count + 1), throttled_ms))
     // The first failures stay, because they tell how long the subject's work has been refused.

@@ -45,12 +45,12 @@ export class Busy {
     return [...this.#periods, ...this.#heldUp, ...this.#repeated.values()]
   }
 
-  /** `name` identifies the request until it ends. */
-  begin(name: string, line: Line, subject = ""): void {
+  /** `name` identifies the request until it ends. A request that `isInBatch` repeats no other. */
+  begin(name: string, line: Line, subject = "", isInBatch = false): void {
     const { at_ms } = line
     this.#refilled_ms = Math.max(this.#refilled_ms, at_ms) + slow(this.perRequest_ms)
     if (this.#needed.has(name)) return
-    if (this.#count(subject, line) > repeats_max) {
+    if (!isInBatch && this.#count(subject, line) > repeats_max) {
       this.#repeated.set(name, this.#repeated.get(name) ?? { from_ms: at_ms + request_ms, to_ms: Infinity })
       return
     }
