@@ -23,8 +23,8 @@ export const deletionSteps = {
           stays as it is.`
       },
       background: {
-        text: `For the \`propagationPolicy\` Background, drop the finalizers \`orphan\` and \`foregroundDeletion\` before you
-          decide whether the object stays.`
+        text: `For the \`propagationPolicy\` Background, drop the finalizers \`orphan\` and \`foregroundDeletion\`
+          before you decide whether the object stays.`
       },
       collection: { text: "On a DELETE of a collection, delete each object that the selectors of the request match." }
     },
