@@ -217,3 +217,26 @@ it("an eviction delays admissions only if a critical pod has waited during it", 
   expect(ofCriticalPod_ms).toBeLessThan(Infinity)
   expect(delayedUntil_ms({})).toBeLessThan(60_000)
 })
+
+it("the preStop hook of an exited container counts only if a pause has kept the kubelet from seeing the exit", () => {
+  const p = {
+    restartPolicy: "Never",
+    containers: [
+      { name: "main", image: "web:1" },
+      { name: "side", image: "job:1", args: ["--run-ms=25000"], lifecycle: { preStop: { sleep: { seconds: 25 } } } }
+    ]
+  }
+  // The container exits at 36 s, and the kubelet resumes at 49 s.
+  const removedLate = (at_ms: number): string | undefined => {
+    const pause = { id: 1, at_ms, type: "process.pause", process: "kubelet/worker-1", duration_ms: 49_000 - at_ms }
+    const events = runOf({ p }, 100_000, [pause], [{ at_ms: 45_000, type: "pod.delete", name: "p" }])
+    const lastExit = events("container.exited").at(-1)!
+    const removal = movedTo(events("object.deleted", "pods")[0]!, 74_000)
+    return violation("kubelet.pod-handled-promptly", [
+      ...idleUntil(events.lines, events.lines[lastExit.seq + 1]!, 74_000),
+      removal
+    ])
+  }
+  expect(removedLate(29_000)).toBeUndefined()
+  expect(removedLate(40_000)).toContain("it has stopped, but is not removed")
+})

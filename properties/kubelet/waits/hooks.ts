@@ -6,23 +6,9 @@
 import type { History } from "#properties/framework/history.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
 import { podOrStatic } from "#properties/kubelet/manifests.ts"
-import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 import { containerOf, type Hook, hookDuration_ms, isPortClosed } from "#properties/kubelet/programs.ts"
 import { Runs, type StartedRun } from "#properties/kubelet/runs.ts"
-import { onMachine_ms, type Wait } from "#properties/kubelet/waits/wait.ts"
-
-/** The latest time at which a hook begins that is due at `due_ms`. A pause or a slow runtime delays it. */
-const hookStart_ms = (history: History, machine: string, due_ms: number): number => {
-  const pauses = ["kubelet", "container-runtime"]
-    .flatMap((process) => history.processes.periods(`${process}/${machine}`, "paused"))
-    .toSorted((first, second) => first.from_ms - second.from_ms)
-  const latency_ms = history.part(NodeFaults).latency_ms(machine, due_ms)
-  let start_ms = due_ms + latency_ms
-  for (const { from_ms, to_ms } of pauses) {
-    if (from_ms <= start_ms + request_ms) start_ms = Math.max(start_ms, to_ms + latency_ms)
-  }
-  return start_ms
-}
+import { onMachine_ms, undelayed_ms, type Wait } from "#properties/kubelet/waits/wait.ts"
 
 /** The containers of a pod share its ports, so a request goes to the runs that have its port. */
 export const respondersOf = (history: History, run: StartedRun, { httpGet }: Hook): ReadonlyArray<StartedRun> => {
@@ -37,7 +23,7 @@ export const respondersOf = (history: History, run: StartedRun, { httpGet }: Hoo
 
 /** The latest time at which the hook ends, if it is due at `due_ms` and may run for `limit_ms`. */
 export const hookEnd_ms = (history: History, run: StartedRun, hook: Hook, due_ms: number, limit_ms: number): number => {
-  const start_ms = hookStart_ms(history, run.machine, due_ms)
+  const start_ms = undelayed_ms(history, run.machine, { due_ms, takes_ms: request_ms })
   const isRunning = ({ exits, started }: StartedRun): boolean =>
     started.at_ms <= start_ms && (exits[0]?.at_ms ?? Infinity) >= due_ms
   const responders = respondersOf(history, run, hook).filter((other) => other === run || isRunning(other))

@@ -17,10 +17,14 @@ import { mayHaveFailedHook } from "#properties/kubelet/probe-views.ts"
 import { containerOf } from "#properties/kubelet/programs.ts"
 import type { StartedRun } from "#properties/kubelet/runs.ts"
 import { hookEnd_ms, postStartWaits } from "#properties/kubelet/waits/hooks.ts"
-import { endOf_ms, onMachine_ms, type Wait } from "#properties/kubelet/waits/wait.ts"
+import { endOf_ms, onMachine_ms, undelayed_ms, type Wait } from "#properties/kubelet/waits/wait.ts"
 
-/** Until this time the kubelet may take the container for running. */
-const seenRunning_ms = ({ exits }: StartedRun): number => (exits[0]?.at_ms ?? Infinity) + relistWait_ms
+/** Until this time the kubelet may take the container for running. Only a relist shows it the exit. */
+const seenRunning_ms = (history: History, { exits: [exit], machine }: StartedRun): number => {
+  if (exit === undefined) return Infinity
+  const outages = history.processes.periods(`container-runtime/${machine}`, "over")
+  return undelayed_ms(history, machine, { due_ms: exit.at_ms, takes_ms: relistWait_ms }, outages) + relistWait_ms
+}
 
 /** A deletion may shorten the grace period, but a stop keeps the period with which it began. */
 const longestGrace_ms = ({ now }: History, pod: Pod, { name }: StartedRun): number => {
@@ -39,7 +43,7 @@ export const sigtermWaits = (history: History, { exits, stops }: StartedRun): Re
 /** The hook of a stop that begins at `from_ms`. */
 export const preStopWaits = (history: History, pod: Pod, run: StartedRun, from_ms: number): ReadonlyArray<Wait> => {
   const hook = containerOf(pod, run.name)?.lifecycle?.preStop
-  if (hook === undefined || from_ms > seenRunning_ms(run)) return []
+  if (hook === undefined || from_ms > seenRunning_ms(history, run)) return []
   const due_ms = Math.max(from_ms, run.started.at_ms)
   return [
     { kind: "preStop", from_ms, to_ms: hookEnd_ms(history, run, hook, due_ms, longestGrace_ms(history, pod, run)) }
@@ -69,7 +73,7 @@ const condemned_ms = (history: History, pod: Pod, run: StartedRun): number | und
   const hasFailedHook = mayHaveFailedHook(history, run, container) || hasExitedInHook(history, run, container)
   const reasons_ms = [run.probeFailure?.at_ms, imageChanged_ms(history, run), hasFailedHook ? 0 : undefined]
     .filter((at_ms) => at_ms !== undefined)
-    .filter((at_ms) => at_ms <= seenRunning_ms(run))
+    .filter((at_ms) => at_ms <= seenRunning_ms(history, run))
   if (reasons_ms.length === 0) return undefined
   const admitted = history.part(Kubelets).worker(run.machine, run.podUid)?.admitted
   return Math.max(...reasons_ms, run.started.at_ms, admitted?.at_ms ?? 0)
@@ -85,10 +89,10 @@ export const restartHookWaits = (
   const hook = containerOf(pod, run.name)?.lifecycle?.preStop
   if (hook === undefined) return []
   const decided_ms = condemned_ms(history, pod, run)
-  if (decided_ms === undefined || decided_ms > seenRunning_ms(run)) return []
+  if (decided_ms === undefined || decided_ms > seenRunning_ms(history, run)) return []
   const sigterm = run.stops.find(({ at_ms }) => at_ms >= decided_ms)
   if (sigterm !== undefined) return [{ kind: "preStop", from_ms: decided_ms, to_ms: sigterm.at_ms }]
-  const earlier = others.filter(({ from_ms }) => from_ms <= seenRunning_ms(run))
+  const earlier = others.filter(({ from_ms }) => from_ms <= seenRunning_ms(history, run))
   const due_ms = Math.max(decided_ms, endOf_ms(earlier))
   const to_ms = hookEnd_ms(history, run, hook, due_ms, longestGrace_ms(history, pod, run))
   return [{ kind: "preStop", from_ms: decided_ms, to_ms }]
@@ -109,7 +113,7 @@ export const failedStopWaits = (
     .filter(({ to_ms }) => to_ms >= since_ms)
     .flatMap((outage): ReadonlyArray<Wait> => {
       const from_ms = Math.max(since_ms, outage.from_ms)
-      const running = runs.filter((run) => run.started.at_ms <= outage.to_ms && from_ms <= seenRunning_ms(run))
+      const running = runs.filter((run) => run.started.at_ms <= outage.to_ms && from_ms <= seenRunning_ms(history, run))
       if (running.length === 0) return []
       const hooks = running.flatMap((run) => preStopWaits(history, pod, run, from_ms))
       const hooks_ms = Math.max(0, endOf_ms(hooks) - from_ms)

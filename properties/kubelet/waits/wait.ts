@@ -2,10 +2,12 @@
 import { attachWait_ms } from "#model/limits/storage.ts"
 import type { History } from "#properties/framework/history.ts"
 import { slow } from "#properties/framework/history/bounds.ts"
+import type { Period } from "#properties/framework/history/periods.ts"
 import type { Exemption } from "#properties/framework/property.ts"
 import type { Postponement } from "#properties/framework/specification/component.ts"
 import { syncInProgress } from "#properties/kubelet/exemptions.ts"
 import { syncRetry_ms } from "#properties/kubelet/facts.ts"
+import { NodeFaults } from "#properties/kubelet/node-faults.ts"
 
 export interface Wait {
   readonly kind: "postStart" | "preStop" | "pull" | "mount" | "stop" | "failedStop" | "preemption" | "predecessor"
@@ -48,6 +50,28 @@ export const endOf_ms = (waits: ReadonlyArray<Wait>): number => Math.max(-Infini
 /** The longest simulated time that a timer of a machine takes. */
 export const onMachine_ms = ({ faultFree }: History, timer_ms: number): number =>
   faultFree.doClocksAgree ? timer_ms : slow(timer_ms)
+
+/**
+ * When a call to the runtime that is due at `due_ms` can go ahead at the latest. It then still needs `takes_ms`. A slow
+ * runtime delays the call. So does each pause of the two processes, and each of the `outages`,
+ * that begins before the call's end.
+ */
+export const undelayed_ms = (
+  history: History,
+  machine: string,
+  { due_ms, takes_ms }: { readonly due_ms: number; readonly takes_ms: number },
+  outages: ReadonlyArray<Period> = []
+): number => {
+  const pauses = ["kubelet", "container-runtime"].flatMap((process) =>
+    history.processes.periods(`${process}/${machine}`, "paused")
+  )
+  const latency_ms = history.part(NodeFaults).latency_ms(machine, due_ms)
+  let start_ms = due_ms + latency_ms
+  for (const { from_ms, to_ms } of [...pauses, ...outages].toSorted((a, b) => a.from_ms - b.from_ms)) {
+    if (from_ms <= start_ms + takes_ms) start_ms = Math.max(start_ms, to_ms + latency_ms)
+  }
+  return start_ms
+}
 
 /** A kubelet process inherits no wait from the process before it. */
 export const kubeletStart_ms = ({ processes }: History, machine: string): number =>
