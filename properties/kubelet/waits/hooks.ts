@@ -10,6 +10,10 @@ import { containerOf, type Hook, hookDuration_ms, isPortClosed } from "#properti
 import { Runs, type StartedRun } from "#properties/kubelet/runs.ts"
 import { onMachine_ms, undelayed_ms, type Wait } from "#properties/kubelet/waits/wait.ts"
 
+/** The latest time at which a hook begins that is due at `due_ms`. */
+const hookStart_ms = (history: History, { machine }: StartedRun, due_ms: number): number =>
+  undelayed_ms(history, machine, { due_ms, takes_ms: request_ms })
+
 /** The containers of a pod share its ports, so a request goes to the runs that have its port. */
 export const respondersOf = (history: History, run: StartedRun, { httpGet }: Hook): ReadonlyArray<StartedRun> => {
   const container = httpGet && containerOf(podOrStatic(history, run.podUid), run.name)
@@ -23,7 +27,7 @@ export const respondersOf = (history: History, run: StartedRun, { httpGet }: Hoo
 
 /** The latest time at which the hook ends, if it is due at `due_ms` and may run for `limit_ms`. */
 export const hookEnd_ms = (history: History, run: StartedRun, hook: Hook, due_ms: number, limit_ms: number): number => {
-  const start_ms = undelayed_ms(history, run.machine, { due_ms, takes_ms: request_ms })
+  const start_ms = hookStart_ms(history, run, due_ms)
   const isRunning = ({ exits, started }: StartedRun): boolean =>
     started.at_ms <= start_ms && (exits[0]?.at_ms ?? Infinity) >= due_ms
   const responders = respondersOf(history, run, hook).filter((other) => other === run || isRunning(other))
@@ -38,7 +42,7 @@ export const postStartWaits = (history: History, run: StartedRun, hook: Hook | u
   const from_ms = run.started.at_ms
   const outages = history.processes.periods(`container-runtime/${run.machine}`, "over")
   // A command ends with the runtime that executes it.
-  const failure = hook.exec && outages.find((outage) => outage.from_ms > hookStart_ms(history, run.machine, from_ms))
+  const failure = hook.exec && outages.find((outage) => outage.from_ms > hookStart_ms(history, run, from_ms))
   const to_ms = Math.min(hookEnd_ms(history, run, hook, from_ms, Infinity), failure?.from_ms ?? Infinity)
   return [{ kind: "postStart", from_ms, to_ms }]
 }
