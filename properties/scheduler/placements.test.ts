@@ -46,3 +46,11 @@ it("a cycle does not count a pod whose deletion its cache has", () => {
   expect(brokenBy("unschedulable-only-if-no-node-fits", operations)).toBeUndefined()
   expect(brokenBy("unschedulable-only-if-no-node-fits", operations, leaking)).toContain("it fits on worker-1")
 })
+
+it("a cycle does not count a pod whose end its cache has, if no binding of that pod is in flight", () => {
+  const containers = [{ name: "main", image: "job:1", args: ["--run-ms=1000"], resources: { requests: { cpu: "3" } } }]
+  const operations = [pod(1, 20_000, { containers, restartPolicy: "Never" }), pod(2, 50_000)]
+  const leaking = { cache: { ...defaultParts.cache, uncount: () => {} } }
+  expect(brokenBy("unschedulable-only-if-no-node-fits", operations)).toBeUndefined()
+  expect(brokenBy("unschedulable-only-if-no-node-fits", operations, leaking)).toContain("it fits on worker-1")
+})

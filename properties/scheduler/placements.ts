@@ -5,6 +5,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { isOver } from "#model/pod/phase.ts"
 import { nodeOf } from "#model/scheduler/fit.ts"
 import { onNode, type Unconfirmed } from "#model/scheduler/view.ts"
 import { committed, type History, isChange, type Part } from "#properties/framework/history.ts"
@@ -132,7 +133,10 @@ export class Placements implements Part {
     const sure: Array<Pod> = []
     const unconfirmed: Array<Unconfirmed> = []
     for (const { commit, failure, pod } of earlier) {
-      if (nodeOf(caches.pods.get(pod.metadata.uid) ?? pod) !== "") continue
+      // Another client's binding replaces the assumption. But a pod that was bound and has ended during its cycle had
+      // left the scheduler's cache when the cycle assumed it.
+      const cached = caches.pods.get(pod.metadata.uid) ?? pod
+      if (nodeOf(cached) !== "" && !isOver(cached)) continue
       const node = commit !== undefined && commit.seq <= this.#moment.seq ? commit.node : undefined
       if (node !== undefined && (failure?.seq ?? Infinity) > sync.seq) sure.push(onNode(pod, node))
       else unconfirmed.push({ pod, node })
