@@ -6,7 +6,7 @@ import { scriptChecks } from "#properties/harness/engine/mode/script-checks.ts"
 import { Run } from "#properties/harness/engine/run.ts"
 import { knownDefects } from "#properties/known-defects.ts"
 import { expectNearMiss } from "#properties/testing/near-miss.ts"
-import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
+import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 
 const played = (name, kubernetes, options) => {
   const given = inputOfFile(knownDefects.find((defect) => defect.name === name).scenario)
@@ -34,6 +34,25 @@ it("an update with OnDelete that never completes", () => {
   expect(verdict("1.36")).toEqual(["on-delete-never-completes"])
   expect(verdict("1.37")).toEqual([])
   expectNearMiss("on-delete-never-completes", verdict("1.37", { statefulSet: { release: "1.36" } })).toBe(id)
+})
+
+it("a change of currentRevision under OnDelete leaves that defect possible only if the revision was gone", () => {
+  const labels = { app: "db" }
+  const spec = { replicas: 0, selector: { matchLabels: labels }, updateStrategy: { type: "OnDelete" } }
+  const set = (currentRevision, updateRevision) =>
+    objectOf("StatefulSet", "db", {
+      spec,
+      status: { observedGeneration: 1, replicas: 0, currentRevision, updateRevision }
+    })
+  const first = objectOf("ControllerRevision", "a", {}, { ...ownedBy("StatefulSet", "db"), labels })
+  const start = () => new Outcomes().led().put(0, "statefulsets", set("a", "a")).put(0, "controllerrevisions", first)
+  const verdict = (outcomes) =>
+    outcomes
+      .put(60_000, "statefulsets", set("b", "b"))
+      .put(70_000, "statefulsets", set("b", "c"))
+      .check("stateful-set.on-delete-update-completes")
+  expect(verdict(start().drop(50_000, "controllerrevisions", first))).toBe("on-delete-never-completes")
+  expect(verdict(start())).toContain("has the currentRevision b, expected c")
 })
 
 it("a BestEffort pod whose container has a request", () => {

@@ -47,7 +47,9 @@ const podMatchesRevision = always({
  * again, and gives it another name if the old one is taken. Source: history/controller_history.go
  * CreateControllerRevision, v1.36.
  */
-const hasLost = ({ controllerrevisions, statefulsets }: History["now"], set: StatefulSet, name: string): boolean => {
+export const hasLost = (
+  { controllerrevisions, statefulsets }: History["now"], set: StatefulSet, name: string
+): boolean => {
   const { metadata: { namespace, uid }, spec: { selector } } = set
   const created = statefulsets.first(uid)!.seq
   return [...controllerrevisions.history(`${namespace}/${name}`)].some(({ object, seq }) => seq > created
