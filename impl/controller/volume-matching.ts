@@ -7,7 +7,7 @@ import { selects } from "#model/objects/label-selector.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { quantity } from "#model/objects/quantity.ts"
-import { boundByController } from "#model/objects/volume-constants.ts"
+import { boundByController, classNameOf } from "#model/objects/volume-constants.ts"
 
 /** Whether the volume is bound or pre-bound to the claim. The claimRef of a pre-bound volume may have no UID. */
 export const isClaimedBy = ({ spec: { claimRef } }: PersistentVolume, { metadata }: PersistentVolumeClaim): boolean =>
@@ -46,9 +46,8 @@ const meetsRequirements = ({ metadata, spec }: PersistentVolume, claim: Persiste
     && spec.volumeMode === claim.spec.volumeMode
     && (spec.volumeAttributesClassName ?? "") === (claim.spec.volumeAttributesClassName ?? "")
     && claim.spec.accessModes.every((mode) => spec.accessModes.includes(mode))
-/** Deviates: The `volume.beta.kubernetes.io/storage-class` annotation of a claim or volume is not read. */
-const hasSameClass = ({ spec }: PersistentVolume, { spec: claimSpec }: PersistentVolumeClaim): boolean =>
-  (spec.storageClassName ?? "") === (claimSpec.storageClassName ?? "")
+const hasSameClass = (volume: PersistentVolume, claim: PersistentVolumeClaim): boolean =>
+  (classNameOf(volume) ?? "") === (classNameOf(claim) ?? "")
 /** Whether the volume matches the claim's storage class and selector. */
 const matchesClassAndSelector = (claim: PersistentVolumeClaim, volume: PersistentVolume): boolean =>
   hasSameClass(volume, claim)

@@ -10,6 +10,7 @@ import { selects } from "#model/objects/label-selector.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import type { Driver, StorageCapacity } from "#model/objects/stored/storage.ts"
+import { classNameOf } from "#model/objects/volume-constants.ts"
 
 const volumeLimit_bytes = ({ capacity, maximumVolumeSize }: StorageCapacity): number =>
   quantity(String(maximumVolumeSize ?? capacity ?? 0))
@@ -41,7 +42,7 @@ export class StorageCapacities {
     if (this.#drivers?.get(provisioner)?.spec.storageCapacity !== true) return true
     for (const capacity of this.#capacities?.values() ?? []) {
       const { nodeTopology, storageClassName } = capacity
-      if (storageClassName !== claim.spec.storageClassName || nodeTopology === undefined) continue
+      if (storageClassName !== classNameOf(claim) || nodeTopology === undefined) continue
       if (volumeLimit_bytes(capacity) >= requestedBytes(claim) && selects(nodeTopology, labels)) return true
     }
     return false

@@ -21,6 +21,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { classNameOf } from "#model/objects/volume-constants.ts"
 import { annotationOf, bindCompleted, claimsOf, noProvisioner, selectedNode } from
   "#model/objects/volume-constants.ts"
 
@@ -88,12 +89,13 @@ export class Volumes {
     }
     const requeueClaimsOf = (storageClassName: string | undefined): void => {
       for (const claim of this.#claims.values()) {
-        if (!isBound(claim) && claim.spec.storageClassName === storageClassName) moved(keyOf(claim))
+        if (!isBound(claim) && classNameOf(claim) === storageClassName) moved(keyOf(claim))
       }
     }
-    const volumeChanged = ({ spec: { claimRef, storageClassName } }: PersistentVolume): void => {
+    const volumeChanged = (volume: PersistentVolume): void => {
+      const { claimRef } = volume.spec
       if (claimRef !== undefined) moved(`${claimRef.namespace}/${claimRef.name}`)
-      else requeueClaimsOf(storageClassName)
+      else requeueClaimsOf(classNameOf(volume))
       wakeWaiters()
     }
     this.#volumes.addHandlers({
@@ -135,11 +137,11 @@ export class Volumes {
   driverOf(key: string): string | undefined {
     const volume = this.volumeOf(key)
     if (volume !== undefined) return volume.spec.csi?.driver
-    return this.#classes.get(this.claim(key)?.spec.storageClassName ?? "")?.provisioner
+    return this.#classes.get(classNameOf(this.claim(key)) ?? "")?.provisioner
   }
   /** Whether the claim's StorageClass has the binding mode WaitForFirstConsumer. */
-  waitsForConsumer({ spec: { storageClassName = "" } }: PersistentVolumeClaim): boolean {
-    return this.#classes.get(storageClassName)?.volumeBindingMode === "WaitForFirstConsumer"
+  waitsForConsumer(claim: PersistentVolumeClaim): boolean {
+    return this.#classes.get(classNameOf(claim) ?? "")?.volumeBindingMode === "WaitForFirstConsumer"
   }
   /** The node's attach limit for the driver, from its CSINode; undefined if it has none. */
   limitOf(node: string, driver: string): number | undefined {
@@ -158,8 +160,8 @@ export class Volumes {
       const claim = reservations.get(volume.metadata.name)
       return claim === undefined ? volume : withClaimRef(volume, claim)
     })
-    const canProvision = ({ spec }: PersistentVolumeClaim, { labels }: Place): boolean => {
-      const found = this.#classes.get(spec.storageClassName ?? "")
+    const canProvision = (claim: PersistentVolumeClaim, { labels }: Place): boolean => {
+      const found = this.#classes.get(classNameOf(claim) ?? "")
       return found !== undefined && found.provisioner !== noProvisioner && allowsNode(found, labels)
     }
     const isAssumedOn = (node: string) => (claim: PersistentVolumeClaim): boolean =>
@@ -171,7 +173,7 @@ export class Volumes {
   /** Whether the drivers have the capacity for the offer's new volumes. Each volume is checked on its own. */
   hasCapacityFor({ claimsToProvision }: Offer, node: Place): boolean {
     return claimsToProvision.every((claim) =>
-      this.#capacities.suffice(this.#classes.get(claim.spec.storageClassName!)!.provisioner, claim, node))
+      this.#capacities.suffice(this.#classes.get(classNameOf(claim)!)!.provisioner, claim, node))
   }
   /** Deviates: The scheduler chooses the volumes again here. Kubernetes keeps the choice of its filter. */
   reserve(pod: Pod, node: NodeInfo): void {

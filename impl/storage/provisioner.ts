@@ -22,8 +22,8 @@ import type { GivenPersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { StorageClass } from "#model/objects/storage-class.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import {
-  annotationOf, driver, inOneZone, provisionedBy, provisioner as provisionerAnnotation, provisionerFinalizer,
-  replacedProvisioner, selectedNode
+  annotationOf, classNameOf, driver, inOneZone, provisionedBy, provisioner as provisionerAnnotation,
+  provisionerFinalizer, replacedProvisioner, selectedNode
 } from "#model/objects/volume-constants.ts"
 
 export const limiter = { first_ms: driverRetry_ms, max_ms: driverRetry_ms_max }
@@ -98,7 +98,7 @@ export const provisioner = (storage: Storage["Service"]): Controller =>
       storageclasses: () => []
     },
     act: (sync, { object: claim, view }, { client }) => Effect.gen(function*() {
-      const storageClass = view.of("storageclasses").get(claim.spec.storageClassName ?? "")
+      const storageClass = view.of("storageclasses").get(classNameOf(claim) ?? "")
       if (!wantsVolume(claim) || view.of("persistentvolumes").get(nameFor(claim)) !== undefined) return undefined
       if (storageClass === undefined) return yield* Effect.fail(new NotYet("its StorageClass"))
       const waitsForConsumer = storageClass.volumeBindingMode === "WaitForFirstConsumer"

@@ -35,6 +35,14 @@ export const annotationOf = (
   { metadata }: PersistentVolume | PersistentVolumeClaim, name: string
 ): string | undefined => metadata.annotations?.[name]
 
+interface WithClass {
+  readonly metadata?: { readonly name?: string; readonly annotations?: Readonly<Record<string, string>> }
+  readonly spec?: { readonly storageClassName?: string }
+}
+/** The class of a claim or a volume. The deprecated annotation comes before the field. */
+export const classNameOf = ({ metadata, spec }: WithClass = {}): string | undefined =>
+  metadata?.annotations?.["volume.beta.kubernetes.io/storage-class"] ?? spec?.storageClassName ?? undefined
+
 type Volume = NonNullable<Pod["spec"]["volumes"]>[number]
 
 export const isClaimed = ({ ephemeral, persistentVolumeClaim }: Volume): boolean =>

@@ -6,6 +6,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import type { StorageCapacity } from "#model/objects/stored/storage.ts"
+import { classNameOf } from "#model/objects/volume-constants.ts"
 import { matchesSelector } from "#model/scheduler/fit.ts"
 
 /** The states that a scheduler may have read for one StorageClass. */
@@ -16,9 +17,9 @@ export interface Capacity {
   readonly pools: ReadonlyArray<ReadonlyArray<StorageCapacity | undefined>>
 }
 
-const suffices = (pool: StorageCapacity | undefined, { spec }: Claim, node: Node): boolean => {
-  if (!pool || pool.storageClassName !== spec.storageClassName || !matchesSelector(pool.nodeTopology, node))
-    return false
+const suffices = (pool: StorageCapacity | undefined, claim: Claim, node: Node): boolean => {
+  const { spec } = claim
+  if (!pool || pool.storageClassName !== classNameOf(claim) || !matchesSelector(pool.nodeTopology, node)) return false
   const largest = pool.maximumVolumeSize ?? pool.capacity
   return largest !== undefined && quantity(String(largest)) >= quantity(spec.resources.requests["storage"] ?? "0")
 }

@@ -8,7 +8,14 @@ import type { Node } from "#model/objects/node.ts"
 import { ownValue } from "#model/objects/own.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { annotationOf, claimsOf, isForeignClaim, noProvisioner, selectedNode } from "#model/objects/volume-constants.ts"
+import {
+  annotationOf,
+  claimsOf,
+  classNameOf,
+  isForeignClaim,
+  noProvisioner,
+  selectedNode
+} from "#model/objects/volume-constants.ts"
 import { exceedsLimit, isBound, isExclusive, isInPlace, isReachable } from "#model/scheduler/claims.ts"
 import { nodeOf } from "#model/scheduler/fit.ts"
 import { surelyHasCapacity } from "#model/scheduler/storage-capacity.ts"
@@ -27,8 +34,8 @@ export const allowsTopology = ({ allowedTopologies = [] }: Objects["storageclass
 const driverOf = (storage: Storage, key: string): string | undefined => {
   const drivers = storage.versions("persistentvolumeclaims", key).flatMap((claim) => {
     if (claim === undefined) return [undefined]
-    const { storageClassName = "", volumeName = "" } = claim.spec
-    const ofClass = storage.versions("storageclasses", storageClassName).map((one) => one?.provisioner)
+    const { volumeName = "" } = claim.spec
+    const ofClass = storage.versions("storageclasses", classNameOf(claim) ?? "").map((one) => one?.provisioner)
     return storage
       .versions("persistentvolumes", volumeName)
       .flatMap((volume) => (volume ? [volume.spec.csi?.driver] : ofClass))
@@ -55,14 +62,14 @@ const limitsOf = (
 const isSurelyUsable = (storage: Storage, pod: Pod, claim: Claim | undefined, node: Node): boolean => {
   if (claim === undefined || claim.metadata.deletionTimestamp !== undefined) return false
   if (claim.status.phase === "Lost" || isForeignClaim(pod, claim)) return false
-  const { storageClassName = "", volumeName = "" } = claim.spec
+  const { volumeName = "" } = claim.spec
   if (volumeName !== "") {
     const volumes = storage.versions("persistentvolumes", volumeName)
     return isBound(claim) && volumes.every((volume) => volume && isReachable(volume, node) && isInPlace(volume, node))
   }
   if ((annotationOf(claim, selectedNode) ?? node.metadata.name) !== node.metadata.name) return false
   return storage
-    .versions("storageclasses", storageClassName)
+    .versions("storageclasses", classNameOf(claim) ?? "")
     .every(
       (one) =>
         one?.volumeBindingMode === "WaitForFirstConsumer" &&

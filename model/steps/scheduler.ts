@@ -25,6 +25,10 @@ export const schedulerSteps = defineSteps({
     sidecar: { text: "A sidecar is an init container with the `restartPolicy` Always." },
     PDB: { text: "A PDB is a PodDisruptionBudget." },
     PVC: { text: "A PVC is a PersistentVolumeClaim." },
+    StorageClass: {
+      text: `A PVC names its StorageClass in the annotation \`volume.beta.kubernetes.io/storage-class\`, or else in
+        \`spec.storageClassName\`.`
+    },
     bound: {
       text: "A PVC is bound if it has a `volumeName` and the annotation `pv.kubernetes.io/bind-completed`.",
       about: "PVC"

@@ -7,7 +7,7 @@ import { driverRetry_ms_max } from "#model/limits/storage.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import {
-  annotationOf, bindCompleted, boundByController, claimsOf, driver, provisioner
+  annotationOf, bindCompleted, boundByController, claimsOf, classNameOf, driver, provisioner
 } from "#model/objects/volume-constants.ts"
 import { claimBinder, volumeBinder } from "#properties/controllers/persistent-volume/component.ts"
 import { volumeFinalizers } from "#properties/framework/foreign-writes.ts"
@@ -40,7 +40,7 @@ const awaitsDriver = (history: History, claim: Claim): boolean => showsDriver(hi
 
 /** A claim of a class without a provisioner waits until a user creates a volume. The binder's rules cover that. */
 const provisionsAtOnce = (history: History, claim: Claim): boolean => {
-  const storageClass = history.now.storageclasses.named(claim.spec.storageClassName ?? "")
+  const storageClass = history.now.storageclasses.named(classNameOf(claim) ?? "")
   return storageClass?.volumeBindingMode === "Immediate" && isProvisioned(history, storageClass, claim)
 }
 
@@ -71,8 +71,8 @@ const givenTo = ({ now }: History, line: Line): Claim | undefined => {
   const change = committed(line, "persistentvolumes")
   if (change?.type !== "object.updated" || change.previous.spec.claimRef !== undefined) return undefined
   const claim = now.persistentvolumeclaims.known(holderOf(change.object))
-  const { storageClassName = "", volumeName = "" } = claim?.spec ?? {}
-  const waits = now.storageclasses.named(storageClassName)?.volumeBindingMode === "WaitForFirstConsumer"
+  const { volumeName = "" } = claim?.spec ?? {}
+  const waits = now.storageclasses.named(classNameOf(claim) ?? "")?.volumeBindingMode === "WaitForFirstConsumer"
   return waits && volumeName === "" ? claim : undefined
 }
 const waitsForConsumer = always("persistent-volume.delayed-binding-waits-for-pod",

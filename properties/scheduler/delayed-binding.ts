@@ -14,7 +14,7 @@ import { equal } from "#model/objects/equality.ts"
 import { matchesTerm } from "#model/objects/node-selector.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
-import { annotationOf, claimsOf, provisionedBy, selectedNode } from "#model/objects/volume-constants.ts"
+import { annotationOf, claimsOf, classNameOf, provisionedBy, selectedNode } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { isSelectedBy, nodeOf } from "#model/scheduler/fit.ts"
 import { ByActor } from "#properties/framework/by-actor.ts"
@@ -42,8 +42,8 @@ export const assignsUsableVolumes = (history: History): (line: Line) => MonitorR
     const { metadata: { name }, spec: volume } = change.object
     const claim = now.persistentvolumeclaims.known(holderOf(change.object))
     if (claim === undefined || (claim.spec.volumeName ?? "") !== "") return undefined
-    const { storageClassName = "" } = claim.spec
-    if (now.storageclasses.named(storageClassName)?.volumeBindingMode !== "WaitForFirstConsumer") return undefined
+    const storageClass = now.storageclasses.named(classNameOf(claim) ?? "")
+    if (storageClass?.volumeBindingMode !== "WaitForFirstConsumer") return undefined
     const terms = volume.nodeAffinity?.required?.nodeSelectorTerms
     const nodes = nodesOf(claim)
     const isUsable = terms === undefined || nodes.some((node) => [...now.nodes.history(node)].some(({ object }) =>
@@ -137,9 +137,9 @@ export const waitsForVolumes = ({ faultFree, now }: History): (line: Line) => Mo
   const placed = new Map<string, Map<string, { readonly first_ms: number; readonly last_ms: number }>>()
   /** The uids of volumes whose claimRef was cleared, or that were deleted without one. A claim may lose such a one. */
   const freed = new Set<string>()
-  const wasAvailable = ({ spec: { storageClassName } }: PersistentVolumeClaim, since_ms: number): boolean =>
+  const wasAvailable = (claim: PersistentVolumeClaim, since_ms: number): boolean =>
     [...freed].some((uid) => now.persistentvolumes.versions(uid).some(({ object }, place, versions) =>
-      object !== undefined && object.spec.claimRef === undefined && object.spec.storageClassName === storageClassName
+      object !== undefined && object.spec.claimRef === undefined && classNameOf(object) === classNameOf(claim)
       && (versions[place + 1]?.at_ms ?? Infinity) >= since_ms))
   /** The volumes that were deleted with a claimRef. A volume is protected from that only once it is Bound. */
   const deleted: Array<{ readonly at_ms: number; readonly volume: PersistentVolume }> = []

@@ -3,7 +3,7 @@ import { keyOf, type Objects } from "#model/kinds.ts"
 import { imageThreshold_bytes_min } from "#model/limits/scheduler.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { claimsOf, isForeignClaim, noProvisioner } from "#model/objects/volume-constants.ts"
+import { claimsOf, classNameOf, isForeignClaim, noProvisioner } from "#model/objects/volume-constants.ts"
 import type { Claims, PodClaim } from "#model/scheduler/claims.ts"
 import { bytesOf, imagesOf } from "#model/scheduler/images.ts"
 import type { KnownNode } from "#model/scheduler/plugins.ts"
@@ -17,9 +17,9 @@ type Lookup = <R extends Watched>(resource: R, key: string) => Objects[R] | unde
 
 /** Without a volume, a claim counts for the provisioner of its class (getCSIDriverInfo, v1.36). */
 const driverOf = (find: Lookup, key: string): string | undefined => {
-  const { storageClassName = "", volumeName = "" } = find("persistentvolumeclaims", key)?.spec ?? {}
-  const volume = find("persistentvolumes", volumeName)
-  return volume === undefined ? find("storageclasses", storageClassName)?.provisioner : volume.spec.csi?.driver
+  const claim = find("persistentvolumeclaims", key)
+  const volume = find("persistentvolumes", claim?.spec.volumeName ?? "")
+  return volume === undefined ? find("storageclasses", classNameOf(claim) ?? "")?.provisioner : volume.spec.csi?.driver
 }
 
 /**
@@ -58,9 +58,9 @@ export const claimsFor = (
   }
   const podClaims = claimsOf(pod).map((key): PodClaim => {
     const claim = observed("persistentvolumeclaims", key)
-    const { storageClassName = "", volumeName = "" } = claim?.spec ?? {}
+    const { volumeName = "" } = claim?.spec ?? {}
     const volume = observed("persistentvolumes", volumeName)
-    const one = observed("storageclasses", storageClassName)
+    const one = observed("storageclasses", classNameOf(claim) ?? "")
     // Where no volume can be provisioned, the result depends on the unbound volumes.
     const isRestricted = one !== undefined && (one.allowedTopologies ?? capacityOf(now, one)) !== undefined
     if (one?.provisioner === noProvisioner || (isRestricted && volumeName === "")) isCertain = false

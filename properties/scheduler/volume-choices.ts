@@ -5,7 +5,7 @@
 import { keyOf } from "#model/kinds.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
-import { annotationOf, claimsOf, selectedNode } from "#model/objects/volume-constants.ts"
+import { annotationOf, claimsOf, classNameOf, selectedNode } from "#model/objects/volume-constants.ts"
 import { isReachable } from "#model/scheduler/claims.ts"
 import { isAllowedOn } from "#model/scheduler/fit.ts"
 import { mayHaveCapacity } from "#model/scheduler/storage-capacity.ts"
@@ -33,7 +33,7 @@ const hasConsumerOn = (
 
 const allowsProvisioning = (storage: Storage, claim: Claim, node: Node): boolean =>
   storage
-    .versions("storageclasses", claim.spec.storageClassName ?? "")
+    .versions("storageclasses", classNameOf(claim) ?? "")
     .some((one) => one && allowsTopology(one, node) && mayHaveCapacity(storage.capacityOf?.(one), claim, node))
 
 const selectsUsableNode = always({

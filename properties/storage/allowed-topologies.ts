@@ -6,7 +6,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { StorageClass } from "#model/objects/storage-class.ts"
-import { annotationOf, claimsOf, driver, provisionedBy } from "#model/objects/volume-constants.ts"
+import { annotationOf, claimsOf, classNameOf, driver, provisionedBy } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/framework/history.ts"
 import { always, type Context, type Property } from "#properties/framework/property.ts"
 import { isSelectedBy } from "#model/scheduler/fit.ts"
@@ -18,13 +18,13 @@ const allows = ({ allowedTopologies: terms = [] }: StorageClass, { metadata: { l
 /** True if the classes of all the pod's claims allow the node. */
 export const isAllowedFor = (now: History["now"], pod: Pod, node: Node): boolean =>
   claimsOf(pod).every((key) => {
-    const storageClass = now.storageclasses.named(now.persistentvolumeclaims.named(key)?.spec.storageClassName ?? "")
+    const storageClass = now.storageclasses.named(classNameOf(now.persistentvolumeclaims.named(key)) ?? "")
     return storageClass === undefined || allows(storageClass, node)
   })
 
 /** The driver may have observed any version of the class. */
-const classesOf = ({ spec }: PersistentVolume, { now }: Context): ReadonlyArray<StorageClass> =>
-  [...now.storageclasses.history(spec.storageClassName ?? "")].flatMap(({ object }) => object ?? [])
+const classesOf = (volume: PersistentVolume, { now }: Context): ReadonlyArray<StorageClass> =>
+  [...now.storageclasses.history(classNameOf(volume) ?? "")].flatMap(({ object }) => object ?? [])
 
 export const volumeInAllowedTopology: Property = always({
   id: "storage.volume-in-allowed-topology",

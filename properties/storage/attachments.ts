@@ -9,7 +9,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import type { Driver } from "#model/objects/stored/storage.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { claimsOf, driver, managedByController } from "#model/objects/volume-constants.ts"
+import { claimsOf, classNameOf, driver, managedByController } from "#model/objects/volume-constants.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
 import { ValueHistory } from "#properties/framework/history/value-history.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
@@ -91,11 +91,12 @@ export const volumeAt = ({ now }: History, handle: string): PersistentVolume | u
 
 const bytesOf = (amounts: Readonly<Record<string, string>>): number => quantity(amounts["storage"] ?? "0")
 /** True if the volume has the size, class and modes that the claim requests. */
-export const meetsRequest = ({ spec: volume }: PersistentVolume, { spec: claim }: Claim): boolean =>
-  bytesOf(volume.capacity) >= bytesOf(claim.resources.requests) && volume.volumeMode === claim.volumeMode
-    && (volume.storageClassName ?? "") === (claim.storageClassName ?? "")
-    && (volume.volumeAttributesClassName ?? "") === (claim.volumeAttributesClassName ?? "")
-    && claim.accessModes.every((mode) => volume.accessModes.includes(mode))
+export const meetsRequest = (volume: PersistentVolume, claim: Claim): boolean =>
+  bytesOf(volume.spec.capacity) >= bytesOf(claim.spec.resources.requests)
+    && volume.spec.volumeMode === claim.spec.volumeMode
+    && (classNameOf(volume) ?? "") === (classNameOf(claim) ?? "")
+    && (volume.spec.volumeAttributesClassName ?? "") === (claim.spec.volumeAttributesClassName ?? "")
+    && claim.spec.accessModes.every((mode) => volume.spec.accessModes.includes(mode))
 
 /**
  * True for a pending claim that names a volume which is gone, has another claim, or is unclaimed but terminating or

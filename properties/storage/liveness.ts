@@ -13,7 +13,7 @@ import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import {
-  annotationOf, attacherFinalizer, claimsOf, driver, isForeignClaim, provisionedBy, provisionerFinalizer
+  annotationOf, attacherFinalizer, claimsOf, classNameOf, driver, isForeignClaim, provisionedBy, provisionerFinalizer
 } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
 import { surelyHasCapacity } from "#model/scheduler/storage-capacity.ts"
@@ -101,13 +101,13 @@ class Claimers {
    */
   #isUsableOn(claim: PersistentVolumeClaim, node: Node): boolean {
     const { persistentvolumes, storageclasses } = this.#now
-    const { storageClassName = "", volumeName } = claim.spec
+    const { volumeName } = claim.spec
     const reaches = (volume: PersistentVolume | undefined): boolean => {
       const terms = volume?.spec.nodeAffinity?.required?.nodeSelectorTerms
       return terms === undefined || isSelectedBy(terms, node)
     }
     if (volumeName !== undefined) return reaches(persistentvolumes.named(volumeName))
-    const storageClass = storageclasses.named(storageClassName)
+    const storageClass = storageclasses.named(classNameOf(claim) ?? "")
     const canProvision = storageClass !== undefined && isProvisioned(this.#history, storageClass, claim)
     if (canProvision && surelyHasCapacity(capacityOf(this.#now, storageClass), claim, node)) return true
     return persistentvolumes.all().some((volume) => volume.spec.claimRef === undefined

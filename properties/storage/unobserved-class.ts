@@ -4,6 +4,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
+import { classNameOf } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/framework/history.ts"
 import type { Exemption } from "#properties/framework/property.ts"
 
@@ -21,5 +22,5 @@ export const isBoundWithoutClass = (history: History, binding: Line, claim: Pers
   const manager = history.able.actor("controller-manager")
   if (manager === undefined) return true
   const classes = history.view(manager, "storageclasses", { seq: Math.max(claimed, freed) })
-  return classes.named(claim.spec.storageClassName ?? "") === undefined
+  return classes.named(classNameOf(claim) ?? "") === undefined
 }

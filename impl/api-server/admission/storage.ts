@@ -12,6 +12,7 @@ import { defaultClassAmong, type StorageClass } from "#model/objects/storage-cla
 import { cachedNamed } from "#impl/api-server/admission/cached.ts"
 import { compareQuantities } from "#model/objects/quantity.ts"
 import { storageClassOf } from "#model/objects/resource-quota/claims.ts"
+import { classNameOf } from "#model/objects/volume-constants.ts"
 
 /** The finalizer that protects an object in use, by kind. */
 const protections: Readonly<Record<string, string>> =
@@ -38,7 +39,7 @@ export const checkResize = (
 }
 
 export const withDefaultClass = (claim: PersistentVolumeClaim, { storageclasses }: Cachers): PersistentVolumeClaim => {
-  if (claim.spec.storageClassName !== undefined || storageclasses.cache.size === 0) return claim
+  if (classNameOf(claim) !== undefined || storageclasses.cache.size === 0) return claim
   const defaultClass = defaultClassAmong(
     storageclasses.cache.list({ index: undefined, matches: () => true }) as ReadonlyArray<StorageClass>)
   return defaultClass === undefined ? claim

@@ -14,7 +14,7 @@ import { isClaimedBy, findMatchingVolume, volumeSatisfiesClaim } from "#impl/con
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { defaultClassAmong, type StorageClass } from "#model/objects/storage-class.ts"
-import { annotationOf, bindCompleted, provisioner, selectedNode } from "#model/objects/volume-constants.ts"
+import { annotationOf, bindCompleted, classNameOf, provisioner, selectedNode } from "#model/objects/volume-constants.ts"
 
 type Claims = "persistentvolumeclaims"
 type SyncInput = Seen<Claims, never, object>
@@ -70,19 +70,19 @@ const bestMatch = (
 const syncUnbound = (sync: Sync<Claims>, input: SyncInput, on: Services): Done => {
   const { object: claim, view } = input
   const volumes = view.of("persistentvolumes")
-  const { storageClassName = "", volumeName = "" } = claim.spec
+  const { volumeName = "" } = claim.spec
   if (volumeName !== "") {
     const volume = volumes.get(volumeName)
     const mayBind = volume !== undefined
       && (volume.spec.claimRef === undefined ? volumeSatisfiesClaim(volume, claim) : isClaimedBy(volume, claim))
     return mayBind ? bind(sync, claim, volume, on) : setPhase(sync, claim, "Pending")
   }
-  const storageClass = storageClassName === "" ? undefined : view.of("storageclasses").get(storageClassName)
+  const storageClass = view.of("storageclasses").get(classNameOf(claim) ?? "")
   const isDelayed = storageClass?.volumeBindingMode === "WaitForFirstConsumer"
   const waitsForConsumer = isDelayed && annotationOf(claim, selectedNode) === undefined
   const volume = bestMatch(claim, [...volumes.values()], isDelayed)
   if (volume !== undefined) return bind(sync, claim, volume, on)
-  if (claim.spec.storageClassName === undefined) return assignClass(sync, input, on)
+  if (classNameOf(claim) === undefined) return assignClass(sync, input, on)
   return waitsForConsumer ? noWrite : requestProvisioning(sync, claim, storageClass, on)
 }
 

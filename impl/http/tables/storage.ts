@@ -1,6 +1,7 @@
 /** The rows of volumes, their claims, classes and drivers. Source: kubernetes pkg/printers/internalversion, v1.36. */
 import { annotationOf, type Api, nameAndCreation, pathCell, type Printers, unset } from "#impl/http/tables/cells.ts"
 import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
+import { classNameOf } from "#model/objects/volume-constants.ts"
 
 type Volume = Api<"core.v1.PersistentVolume">
 type Claim = Api<"core.v1.PersistentVolumeClaim">
@@ -17,7 +18,7 @@ const phaseCell = ({ metadata, status }: Claim | Volume): string =>
 
 /** The cells StorageClass and VolumeAttributesClass. */
 const classCells = (object: Claim | Volume): ReadonlyArray<string> => [
-  annotationOf(object, "volume.beta.kubernetes.io/storage-class") ?? object.spec?.storageClassName ?? "",
+  classNameOf(object) ?? "",
   object.spec?.volumeAttributesClassName ?? unset]
 
 const defaultAnnotations = [defaultClassAnnotation, "storageclass.beta.kubernetes.io/is-default-class"]

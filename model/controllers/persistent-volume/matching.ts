@@ -8,12 +8,11 @@ import { isSelected } from "#model/controller.ts"
 import type { PersistentVolumeClaim as Claim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume as Volume } from "#model/objects/persistent-volume.ts"
 import { quantity } from "#model/objects/quantity.ts"
-import { annotationOf, bindCompleted } from "#model/objects/volume-constants.ts"
+import { annotationOf, bindCompleted, classNameOf } from "#model/objects/volume-constants.ts"
 
 type Volumes = ReadonlyArray<Volume>
 
-export const classOf = (object: Claim | Volume): string | undefined =>
-  annotationOf(object, "volume.beta.kubernetes.io/storage-class") ?? object.spec.storageClassName
+export const classOf: (object: Claim | Volume) => string | undefined = classNameOf
 
 export const isCompleted = (claim: Claim): boolean => annotationOf(claim, bindCompleted) !== undefined
 

@@ -13,6 +13,7 @@ import { amount } from "#model/objects/quantity.ts"
 import { podLevelOf, requestsOf } from "#model/objects/requests.ts"
 import type { ResourceQuota } from "#model/objects/resource-quota.ts"
 import { millisOf } from "#model/objects/time.ts"
+import { classNameOf } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
 
 const computeName = /^(?:(?:requests\.|limits\.)?(cpu|memory|ephemeral-storage)|(?:requests\.)?(hugepages-.+))$/
@@ -44,9 +45,9 @@ export const countedResource = (name: string): Resource | undefined => {
 const claimUsage = (claims: ReadonlyArray<PersistentVolumeClaim>, name: string): number => {
   const [, className, counted] = ofClaims.exec(name)!
   let total = 0
-  for (const { metadata, spec, status } of claims) {
-    const ownClass = metadata.annotations?.["volume.beta.kubernetes.io/storage-class"] ?? spec.storageClassName
-    if (className !== undefined && className !== ownClass) continue
+  for (const claim of claims) {
+    const { spec, status } = claim
+    if (className !== undefined && className !== classNameOf(claim)) continue
     const sizes = [spec.resources.requests, status.allocatedResources].map((amounts) => amounts?.["storage"] ?? 0)
     total += counted === "requests.storage" ? Math.max(...sizes.map((size) => amount("storage", String(size)))) : 1
   }

@@ -14,6 +14,7 @@ import { gapsIn } from "#model/objects/fields/gaps.ts"
 import type { Job } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
+import { classNameOf } from "#model/objects/volume-constants.ts"
 import { isActive } from "#model/pod/phase.ts"
 import { add, fits, type Sums } from "#model/scheduler/fit.ts"
 import { isPlaced } from "#model/scheduler/view.ts"
@@ -123,7 +124,7 @@ const rows: { readonly [R in Resource]: Row<Objects[R]> } = {
     if (hasNamedPort) yield ofField("endpointslice", service, "a named targetPort")
   },
   *persistentvolumeclaims(claim) {
-    const { storageClassName = "standard" } = claim.spec
+    const storageClassName = classNameOf(claim) ?? "standard"
     if (storageClassName !== "standard") yield ofField("persistentvolume-binder", claim, "spec.storageClassName")
     for (const field of ["dataSource", "dataSourceRef", "selector", "volumeName"] as const) {
       if (claim.spec[field] !== undefined) yield ofField("persistentvolume-binder", claim, `spec.${field}`)

@@ -19,12 +19,6 @@ import {
 import { hostPathOptions } from "#model/objects/fields/storage.ts"
 import { scaledResources } from "#model/objects/fields/workloads.ts"
 
-const betaClass: Gap = {
-  decides: "scheduling",
-  says: "The simulator binds volumes by storageClassName, and ignores the annotation",
-  isStricter: true
-}
-
 const migration: Gap = {
   decides: "start",
   says: "No in-tree volume is migrated to a CSI driver",
@@ -76,7 +70,7 @@ const onlyForDriver = noEffect("The annotation changes only calls to the storage
 const ofVolumesAndClaims = {
   "pv.kubernetes.io/bound-by-controller": binder,
   "pv.kubernetes.io/migrated-to": notModelled(migration),
-  "volume.beta.kubernetes.io/storage-class": notModelled(betaClass)
+  "volume.beta.kubernetes.io/storage-class": modelled("persistent-volume", "scheduler")
 }
 
 export const annotations: Table = {

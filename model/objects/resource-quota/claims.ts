@@ -6,6 +6,7 @@
 import type { Quantities, Schemas } from "#model/objects/metadata.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import { compareQuantities, quantity } from "#model/objects/quantity.ts"
+import { classNameOf } from "#model/objects/volume-constants.ts"
 
 export type ResourceClaim = Schemas["io.k8s.api.resource.v1.ResourceClaim"]
 
@@ -20,8 +21,7 @@ const storageOf = ({ spec, status }: PersistentVolumeClaim): string => {
   return Number.isInteger(quantity(size)) ? size : String(Math.ceil(quantity(size)))
 }
 
-export const storageClassOf = ({ metadata, spec }: PersistentVolumeClaim): string =>
-  metadata.annotations?.["volume.beta.kubernetes.io/storage-class"] ?? spec.storageClassName ?? ""
+export const storageClassOf = (claim: PersistentVolumeClaim): string => classNameOf(claim) ?? ""
 
 export const volumeClaimUsage = (claim: PersistentVolumeClaim): Quantities => {
   const className = storageClassOf(claim)

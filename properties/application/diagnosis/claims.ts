@@ -4,7 +4,7 @@ import { claimNameFor, isReservedFor } from "#model/objects/devices.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { claimNameOf, noProvisioner } from "#model/objects/volume-constants.ts"
+import { claimNameOf, classNameOf, noProvisioner } from "#model/objects/volume-constants.ts"
 import { blame, sourceOf, volumeField } from "#properties/application/diagnosis/templates.ts"
 import type { ApplicationState } from "#properties/application/state.ts"
 import { type Diagnosis, withLead } from "#properties/framework/diagnosis.ts"
@@ -25,13 +25,14 @@ export const usedClaims = (pod: Pod, state: ApplicationState): ReadonlyArray<Use
     if (name === undefined) return []
     const claim = state.get("persistentvolumeclaims", pod.metadata.namespace, name)
     const volume = state.get("persistentvolumes", "", claim?.spec.volumeName ?? "")
-    const storageClass = state.get("storageclasses", "", claim?.spec.storageClassName ?? "")
+    const storageClass = state.get("storageclasses", "", classNameOf(claim) ?? "")
     return { volumeName: source.name, name, claim, volume, storageClass }
   })
 
 /** Undefined if the claim is bound, or waits for a pod or for a provisioner that may yet act. */
 export const diagnoseClaim = (claim: PersistentVolumeClaim, state: ApplicationState): Diagnosis | undefined => {
-  const { storageClassName = "", volumeName = "" } = claim.spec
+  const { volumeName = "" } = claim.spec
+  const storageClassName = classNameOf(claim) ?? ""
   const found = (kind: string, says: string, field: string, remedy: string): Diagnosis => ({
     cause: { kind, says },
     object: refOf(claim),

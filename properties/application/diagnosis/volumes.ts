@@ -1,7 +1,7 @@
 /** The constraints that a pod's volumes put on its node. */
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { claimsOf, noProvisioner } from "#model/objects/volume-constants.ts"
+import { claimsOf, classNameOf, noProvisioner } from "#model/objects/volume-constants.ts"
 import { exceedsLimit, isExclusive, isInPlace, isReachable } from "#model/scheduler/claims.ts"
 import { allowsTopology } from "#model/scheduler/volume-rules.ts"
 import { type UsedClaim, usedClaims } from "#properties/application/diagnosis/claims.ts"
@@ -50,7 +50,7 @@ const canGetVolume = ({ claim, storageClass, volume }: UsedClaim, node: Node, { 
   if (storageClass.provisioner !== noProvisioner && allowsTopology(storageClass, node)) return true
   return state
     .all("persistentvolumes")
-    .filter(({ spec }) => spec.storageClassName === storageClass.metadata.name)
+    .filter((volume) => classNameOf(volume) === storageClass.metadata.name)
     .filter(({ spec: { claimRef } }) => claimRef === undefined || claimRef.name === claim.metadata.name)
     .some((free) => isReachable(free, node))
 }

@@ -24,7 +24,7 @@ import { Bound } from "#properties/scheduler/free-capacity.ts"
 import { keyOf } from "#model/kinds.ts"
 import { clockSkew } from "#properties/framework/exemptions.ts"
 import { claimUnusable } from "#properties/framework/obstacles/pods.ts"
-import { claimsOf, isForeignClaim } from "#model/objects/volume-constants.ts"
+import { claimsOf, classNameOf, isForeignClaim } from "#model/objects/volume-constants.ts"
 
 const boot_ms_max = hardware.post_ms_max + hardware.bootLoader_ms_max + hardware.kernel_ms_max + hardware.units_ms_max
 /** The time until the leader has observed the pod and the group's backoff has ended. */
@@ -107,7 +107,7 @@ const hasUnusableClaim = ({ now }: History, pod: Pod): boolean =>
   claimsOf(pod).some((key) => {
     const claim = now.persistentvolumeclaims.named(key)
     if (claim === undefined || isForeignClaim(pod, claim)) return true
-    const mode = now.storageclasses.named(claim.spec.storageClassName ?? "")?.volumeBindingMode
+    const mode = now.storageclasses.named(classNameOf(claim) ?? "")?.volumeBindingMode
     const isUsable = claim.status.phase === "Bound"
       || (claim.status.phase === "Pending" && mode === "WaitForFirstConsumer")
     return !isUsable || claim.metadata.deletionTimestamp !== undefined

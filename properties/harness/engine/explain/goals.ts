@@ -14,7 +14,7 @@ import { isOver, isReady } from "#model/pod/phase.ts"
 import { conditionsOf, problemConditions, problemPhase } from "#properties/harness/engine/explain/conditions.ts"
 import type { Past } from "#properties/harness/engine/explain/past.ts"
 import { selects } from "#model/objects/label-selector.ts"
-import { annotationOf, selectedNode } from "#model/objects/volume-constants.ts"
+import { annotationOf, classNameOf, selectedNode } from "#model/objects/volume-constants.ts"
 
 interface Goal<T> {
   /** Completes a sentence about the object. Undefined if it is at its goal. */
@@ -60,7 +60,7 @@ const lacksOnlyUpdates = (replicas: Replicas): boolean =>
 /** True until the scheduler has chosen a node for a pod of the claim. Without the StorageClass, an Event shows that. */
 const awaitsConsumer = (claim: Objects["persistentvolumeclaims"], { history }: Past): boolean => {
   if (claim.status.phase !== "Pending" || claim.spec.volumeName || annotationOf(claim, selectedNode)) return false
-  const storageClass = history.now.storageclasses.named(claim.spec.storageClassName ?? "")
+  const storageClass = history.now.storageclasses.named(classNameOf(claim) ?? "")
   if (storageClass !== undefined) return storageClass.volumeBindingMode === "WaitForFirstConsumer"
   const reason = history.reportedEvents.about(claim)[0]?.reason
   return reason === "WaitForFirstConsumer" || reason === "WaitForPodScheduled"
@@ -183,8 +183,10 @@ const goals: { readonly [R in AnyResource]?: Goal<AnyObjects[R]> } = {
   },
   persistentvolumeclaims: {
     toldBy: (claim, past) => (awaitsConsumer(claim, past) ? "WaitForFirstConsumer" : undefined),
-    lacks: ({ spec, status }) =>
-      status.phase === "Bound" ? undefined : `is ${status.phase}, with the class ${spec.storageClassName || "(none)"}`
+    lacks: (claim) => {
+      const { phase } = claim.status
+      return phase === "Bound" ? undefined : `is ${phase}, with the class ${classNameOf(claim) || "(none)"}`
+    }
   },
   persistentvolumes: {
     toldBy: ({ spec, status }) =>

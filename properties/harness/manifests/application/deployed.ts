@@ -1,6 +1,7 @@
 /** Selects the manifests that a deployment applies, and marks those that exist before it. */
 import { isDeepStrictEqual } from "node:util"
 import type { Warning } from "#model/events/steps.ts"
+import { classNameOf } from "#model/objects/volume-constants.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { templateOf } from "#properties/harness/manifests/application/objects.ts"
 import { nameOf } from "#properties/harness/engine/files/bad-input.ts"
@@ -15,7 +16,6 @@ import { hookOf, isHook, waveOf } from "#properties/harness/engine/objects/tools
 import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 import type { MaySupply } from "#properties/harness/manifests/application/unrendered.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 
 type Manifests = ReadonlyArray<Manifest>
 
@@ -44,7 +44,7 @@ export const withAssumedBindings = (manifests: Manifests, maySupply: MaySupply):
   return manifests.map((manifest) => {
     const { object } = manifest
     if (object.kind !== "PersistentVolumeClaim") return manifest
-    const name = fieldOf(object, "spec.storageClassName")
+    const name = classNameOf(object)
     const isClassKnown = typeof name === "string" ? classes.includes(name) : !maySupply({ name: "" })
     if (isClassKnown && !maySupply(object.metadata)) return manifest
     return { ...manifest, object: withAnnotations(object, { [mayBindKey]: "true" }) }

@@ -6,6 +6,7 @@ import { parseNeed } from "#model/objects/programs/needs.ts"
 import { annotatedSettings, imageSettings } from "#model/objects/programs/settings.ts"
 import { quantity } from "#model/objects/quantity.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
+import { classNameOf } from "#model/objects/volume-constants.ts"
 import {
   numberAt,
   type PodTemplate,
@@ -63,12 +64,10 @@ const hasFixedVolumes = (workload: ScriptObject, neighbours: Objects, all: Objec
       names.includes(claim.metadata.name) &&
       !listAt(claim, "spec.accessModes").some((mode) => String(mode).endsWith("Many"))
   )
-  const classes = ofResource(all, "persistentvolumes").map((volume) => fieldOf(volume, "spec.storageClassName") ?? "")
+  const classes = ofResource(all, "persistentvolumes").map((volume) => classNameOf(volume) ?? "")
   return (
     sharesClaim ||
-    listAt(workload, "spec.volumeClaimTemplates").some((claim) =>
-      classes.includes(fieldOf(claim, "spec.storageClassName") ?? "")
-    )
+    listAt(workload, "spec.volumeClaimTemplates").some((claim) => classes.includes(classNameOf(Object(claim)) ?? ""))
   )
 }
 

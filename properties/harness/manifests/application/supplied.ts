@@ -4,6 +4,7 @@
  */
 import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import { dnsSubdomain } from "#model/objects/names.ts"
+import { classNameOf } from "#model/objects/volume-constants.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { type Need, needsOf } from "#properties/harness/manifests/application/needs.ts"
 import { valuesAt } from "#properties/harness/manifests/application/objects.ts"
@@ -66,7 +67,7 @@ const placeholder = (
 /** The volumes that claims name and the manifests lack, as far as something else supplies them. */
 const namedVolumes = (all: Objects, isSupplied: (name: string) => boolean): ReadonlyArray<ManifestObject> =>
   all.flatMap((claim) => {
-    const { accessModes, resources, storageClassName, volumeMode, volumeName: name } = Object(claim["spec"])
+    const { accessModes, resources, volumeMode, volumeName: name } = Object(claim["spec"])
     if (claim.kind !== "PersistentVolumeClaim" || typeof name !== "string" || name === "" || !isSupplied(name))
       return []
     if (all.some((object) => subjectOf(object) === `PersistentVolume ${name}`)) return []
@@ -74,7 +75,7 @@ const namedVolumes = (all: Objects, isSupplied: (name: string) => boolean): Read
     const spec = {
       accessModes,
       capacity,
-      storageClassName: storageClassName ?? "standard",
+      storageClassName: classNameOf(claim) ?? "standard",
       volumeMode,
       hostPath: { path: "/data" }
     }

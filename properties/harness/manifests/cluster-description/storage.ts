@@ -4,14 +4,14 @@ import { allowedTerms } from "#impl/controller/allowed-topologies.ts"
 import type { Warning } from "#model/events/steps.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
-import { driver, inOneZone, noProvisioner, replacedProvisioner } from "#model/objects/volume-constants.ts"
+import { classNameOf, driver, inOneZone, noProvisioner, replacedProvisioner } from "#model/objects/volume-constants.ts"
 import { type Demand, fieldOf, podSpecOf } from "#properties/harness/engine/objects/demand.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
 import { capacityObjectsFor } from "#properties/harness/manifests/cluster-description/storage-capacity.ts"
 
 const listAt = (value: unknown, path: string): ReadonlyArray<unknown> => [fieldOf(value, path) ?? []].flat()
-const classOf = (claim: unknown): unknown => fieldOf(claim, "spec.storageClassName") ?? undefined
+const classOf = (claim: unknown): unknown => classNameOf(Object(claim))
 const isShared = (claim: unknown): boolean =>
   listAt(claim, "spec.accessModes").some((mode) => String(mode).endsWith("Many"))
 

@@ -5,6 +5,7 @@ import type { PodSpec } from "#model/objects/pod.ts"
 import { referencesOf } from "#model/objects/pod/references.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
 import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
+import { classNameOf } from "#model/objects/volume-constants.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { templateOf, unlessMalformed } from "#properties/harness/manifests/application/objects.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
@@ -29,18 +30,16 @@ const claimsOf = (workload: ScriptObject, all: Objects): ReadonlyArray<unknown> 
   ]
 }
 
-const classNameOf = (claimOrVolume: unknown): unknown => fieldOf(claimOrVolume, "spec.storageClassName") ?? undefined
-
 const hasClass = (claim: unknown, { metadata }: ManifestObject): boolean => {
-  const name = classNameOf(claim)
+  const name = classNameOf(Object(claim))
   return name === undefined ? metadata.annotations?.[defaultClassAnnotation] === "true" : name === metadata.name
 }
 
-/** An absent class name may stand for the default class, or for the class in an annotation. */
+/** An absent class name may stand for the default class. */
 const mayBind = (claim: unknown, volume: ScriptObject): boolean => {
   const volumeName = fieldOf(claim, "spec.volumeName")
   if (volumeName) return volumeName === volume.metadata.name
-  const names = [classNameOf(claim), classNameOf(volume)]
+  const names = [classNameOf(Object(claim)), classNameOf(volume)]
   return names.includes(undefined) || names[0] === names[1]
 }
 

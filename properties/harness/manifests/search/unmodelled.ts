@@ -11,7 +11,7 @@ import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { annotatedSettings, imageSettings } from "#model/objects/programs/settings.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { claimsOf } from "#model/objects/volume-constants.ts"
+import { claimsOf, classNameOf } from "#model/objects/volume-constants.ts"
 import { hasDefaultScheduler } from "#model/scheduler/fit.ts"
 import { isGated } from "#model/scheduler/view.ts"
 import { selectedNode } from "#model/internal/zonal-volumes.ts"
@@ -44,9 +44,7 @@ const isZonal = (installation: Installation, pod: Pod, key: string): boolean => 
   const claim = ofKind(installation, "PersistentVolumeClaim").find((other) => keyOf(other) === key)
   if (!key.endsWith(`-${pod.metadata.name}`)) return false
   if (claim?.metadata.annotations?.[selectedNode] === undefined) return false
-  const storageClass = ofKind(installation, "StorageClass").find(
-    ({ metadata }) => metadata.name === claim.spec.storageClassName
-  )
+  const storageClass = ofKind(installation, "StorageClass").find(({ metadata }) => metadata.name === classNameOf(claim))
   const volume = ofKind(installation, "PersistentVolume").find(
     ({ metadata }) => metadata.name === claim.spec.volumeName
   )

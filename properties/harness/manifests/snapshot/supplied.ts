@@ -2,7 +2,7 @@
 import { type ApiObject, isKind, keyOf, type Objects } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/objects/pod/phase.ts"
-import { claimNameOf, driver } from "#model/objects/volume-constants.ts"
+import { claimNameOf, classNameOf, driver } from "#model/objects/volume-constants.ts"
 import { withSimulatedDriver } from "#properties/harness/manifests/cluster-description/storage.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import type { ClusterState, Found } from "#properties/harness/manifests/snapshot/read.ts"
@@ -77,19 +77,22 @@ const claimsFor = (pod: Pod): ReadonlyArray<Found> =>
   })
 
 /** A volume that every node reaches. */
-const volumeFor = ({ metadata: { name, namespace, uid }, spec }: Claim): Found =>
-  found("persistentvolumes", {
+const volumeFor = (claim: Claim): Found => {
+  const { metadata, spec } = claim
+  const { name, namespace, uid } = metadata
+  return found("persistentvolumes", {
     metadata: { name: spec.volumeName },
     spec: {
       accessModes: spec.accessModes,
       capacity: spec.resources.requests,
-      storageClassName: spec.storageClassName,
+      storageClassName: classNameOf(claim),
       volumeMode: spec.volumeMode,
       csi: { driver: "assumed.plimsoll.test", volumeHandle: spec.volumeName },
       claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", name, namespace, uid }
     },
     status: { phase: "Bound" }
   })
+}
 
 const ofStorage = (objects: ReadonlyArray<ApiObject>, covers: ClusterState["covers"]): ReadonlyArray<Found> => {
   const pods = objects.filter((object) => isKind(object, "Pod"))
@@ -98,10 +101,14 @@ const ofStorage = (objects: ReadonlyArray<ApiObject>, covers: ClusterState["cove
     ...objects.filter((object) => isKind(object, "PersistentVolumeClaim")),
     ...claims.map(({ object }) => object as Claim)
   ].filter(({ spec, status }) => spec.volumeName && status.phase === "Bound")
-  const classes = bound.flatMap(({ spec: { storageClassName: name } }) =>
+  const classes = bound.map(classNameOf).flatMap((name) =>
     !name || covers("storageclasses")
       ? []
-      : found("storageclasses", { metadata: { name }, provisioner: driver, volumeBindingMode: "WaitForFirstConsumer" })
+      : found("storageclasses", {
+          metadata: { name },
+          provisioner: driver,
+          volumeBindingMode: "WaitForFirstConsumer"
+        })
   )
   return [
     ...claims,
@@ -127,7 +134,7 @@ export const withProvisioners = (objects: ReadonlyArray<ApiObject>): ReadonlyArr
   const claims = objects.filter((object) => isKind(object, "PersistentVolumeClaim"))
   return objects.map((object) => {
     if (!isKind(object, "StorageClass")) return object
-    const own = claims.filter(({ spec }) => spec.storageClassName === object.metadata.name)
+    const own = claims.filter((claim) => classNameOf(claim) === object.metadata.name)
     const isStuck = own.length > 0 && own.every(({ status }) => status.phase === "Pending")
     return isStuck ? object : (withSimulatedDriver(object as unknown as ManifestObject) as unknown as ApiObject)
   })

@@ -1,5 +1,6 @@
 /** The cases of the scheduler's filters for volumes. */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
+import { betaClassAnnotation } from "#model/objects/persistent-volume-claim.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { driver, selectedNode } from "#model/objects/volume-constants.ts"
 import {
@@ -95,6 +96,10 @@ const immediate = create(
   "storageclasses",
   named(local, { provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "Immediate" })
 )
+const annotatedClaim = create(
+  claims,
+  named("data", { spec: claimSpec }, { annotations: { [betaClassAnnotation]: local } })
+)
 const betaZone = "failure-domain.beta.kubernetes.io/zone"
 const sized = (name: string, storage: string): SessionStep => volume(name, { ...onNode(a), capacity: { storage } })
 const hasVolume = (name: string, volumeName: string): Counts =>
@@ -167,6 +172,10 @@ export const volumeFilters: ReadonlyArray<Situation> = [
   withChecks(
     ["sched.filter.unbound/delayed"],
     waits("if its PVC is not bound, and binds immediately", withData(claim("data")))
+  ),
+  withChecks(
+    ["sched.filter.unbound/delayed"],
+    fits("if the deprecated annotation names its PVC's class", withData(delayed, volume("data"), annotatedClaim))
   ),
   waits("if its second PVC does not exist", {
     checks: ["sched.filter.volumes/exists"],

@@ -16,6 +16,7 @@ import {
   volumeWith
 } from "#properties/harness/cases/components/storage/bindings.ts"
 import { bound, claim, claims, inPhase, volume, volumes } from "#properties/harness/cases/components/storage/objects.ts"
+import { betaClassAnnotation } from "#model/objects/persistent-volume-claim.ts"
 import { boundByController, provisioner } from "#model/objects/volume-constants.ts"
 import { after, create, type Fields, kept, named, patch } from "#properties/harness/engine/generators/sessions/steps.ts"
 import { caseId, type Situation } from "#properties/harness/cases/case.ts"
@@ -37,6 +38,7 @@ import type { RequirementId } from "#model/steps.ts"
 
 const twoModes = { accessModes: ["ReadWriteOnce", "ReadOnlyMany"] }
 const ofTeam = { selector: { matchLabels: { team: "a" } } }
+const withClassAnnotation = { annotations: { [betaClassAnnotation]: caseId } }
 const byController = { metadata: { annotations: { [boundByController]: "yes" } } }
 
 /** By the name of a case: the volume, the PVC, and what binds them. */
@@ -55,6 +57,11 @@ const pairs: Readonly<Record<string, readonly [volume: SessionStep, claim: Sessi
     volume("1023Mi", own("volume"), forClaim("data")),
     claim(caseId, naming),
     "pv.choose/named"
+  ],
+  "A PVC takes a volume whose deprecated annotation names its class, despite the volume's field": [
+    volumeWith({ storageClassName: own("other") }, withClassAnnotation),
+    claim(caseId),
+    "pv.choose/class"
   ],
   "A PVC takes the volume that it names, despite its selector": [
     volume(),
@@ -162,6 +169,16 @@ const classes: ReadonlyArray<Situation> = [
         }
       },
       status: { phase: "Pending", accessModes: null, capacity: null }
+    })
+  },
+  {
+    name: "A PVC whose deprecated annotation names a class asks its provisioner, and gets no default class",
+    checks: ["pv.provision/ask", "pv.provision/default"],
+    given: [classOf(caseId)],
+    when: [create(claims, named("data", { spec: claimSpec }, withClassAnnotation))],
+    ends: counted(claims, 1, {
+      metadata: { annotations: { [provisioner]: ofAbsentDriver.csi.driver } },
+      spec: { storageClassName: null }
     })
   },
   {
