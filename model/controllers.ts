@@ -1,4 +1,4 @@
-/** The charts of all controllers. Register a new controller's charts here. */
+/** The statecharts of the controllers' events. A controller that has only a decision chart needs no entry. */
 import { charts as attachDetach } from "#model/controllers/attach-detach.ts"
 import { charts as persistentVolume } from "#model/controllers/persistent-volume.ts"
 import { charts as cloudNodeLifecycle } from "#model/controllers/cloud-node-lifecycle.ts"

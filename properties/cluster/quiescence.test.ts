@@ -1,6 +1,7 @@
 /**
  * Each quiescence property holds at the end of a fault-free run with two pods, and reports a violation when that run's
- * trace is mutated. A property without a mutation here fails the test.
+ * trace is mutated. A `settled` check needs no mutation if it fails in a case of its controller's suite, in which the
+ * controller stops at the change. Any other property without a mutation here fails the test.
  */
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
@@ -10,6 +11,8 @@ import type { RunInput } from "#properties/harness/engine/generators/run-input.t
 import { Monitors } from "#properties/harness/engine/check/monitors.ts"
 import { run } from "#properties/harness/engine/run.ts"
 import type { Property } from "#properties/framework/property.ts"
+import { playToRest } from "#properties/harness/dev/strength/suites/stopped.ts"
+import { casesWithWork, type OwnCase } from "#properties/testing/own-cases.ts"
 import { nextSync_ms } from "#properties/kubelet/facts.ts"
 
 const worker = (name: string) => ({ name, zone: "zone-a", capacity: { cpu: "4", memory: "8Gi", pods: "20" } })
@@ -136,8 +139,6 @@ const lies: Readonly<Record<string, ReadonlyArray<Told>>> = {
     [altered(ofPod, (one) => ({ ...one, status: { ...one.status, podIP: "10.0.0.9" } })), /has podIP 10.0.0.9/]],
   "kubelet.removed-pods-cleaned-up": [
     [without(ofPod), /remains on worker-/]],
-  "service-account.converges": [
-    [withoutLast(change("serviceaccounts")), /has no ServiceAccount/]],
   "kubelet.no-orphaned-containers": [
     [without(ofPod), /does not exist in the API/],
     [altered(ofPod, (one) => ({ ...one, spec: { ...one.spec, nodeName: "worker-9" } })), /bound to worker-9/]],
@@ -204,39 +205,11 @@ const withObject = (resource: string, object: object): Lie => (told) => {
 }
 const stray = { namespace: "default", name: "stray", uid: "stray", generation: 1 }
 
-const longAgo = "2025-01-01T00:00:00Z"
-const both = (first: Lie, second: Lie): Lie => (told) => second(first(told))
-
 const liesOfOthers: typeof lies = {
-  "cron-job.converges": [[withObject("cronjobs", { kind: "CronJob", status: {},
-    metadata: { ...stray, creationTimestamp: longAgo }, spec: { schedule: "0 0 1 6 *" } }), /has started no Job/]],
-  "ttl-after-finished.converges": [[withObject("jobs", { kind: "Job", metadata: stray,
-    spec: { ttlSecondsAfterFinished: 1, template: { spec: template } },
-    status: { conditions: [{ type: "Complete", status: "True", lastTransitionTime: longAgo }] } }), /TTL has expired/]],
-  "volume-protection.unbound-volume-removed": [[withObject("persistentvolumes", { kind: "PersistentVolume", spec: {},
-    status: { phase: "Available" }, metadata: { name: "stray", uid: "stray", deletionTimestamp: longAgo,
-      finalizers: ["kubernetes.io/pv-protection"] } }), /stray/]],
-  "ephemeral-volume.converges": [[withObject("pods", { kind: "Pod", metadata: stray, status: {},
-    spec: { ...template, volumes: [{ name: "tmp", ephemeral: { volumeClaimTemplate: { spec: {} } } }] } }),
-  /stray-tmp/]],
-  "resource-claim.pods-converge": [[both(
-    withObject("resourceclaimtemplates", { kind: "ResourceClaimTemplate", metadata: { ...stray, uid: "template" } }),
-    withObject("pods", { kind: "Pod", metadata: stray, status: {},
-      spec: { ...template, resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "stray" }] } })), /entry gpu/]],
-  "resource-claim.claims-converge": [[withObject("resourceclaims", { kind: "ResourceClaim", metadata: stray, spec: {},
-    status: { allocation: {}, reservedFor: [{ resource: "pods", name: "gone", uid: "gone" }] } }), /for gone/]],
-  "endpoint-slice-mirroring.converges": [[both(
-    withObject("services", { kind: "Service", metadata: { ...stray, uid: "service" }, spec: {} }),
-    withObject("endpoints", { kind: "Endpoints", metadata: stray,
-      subsets: [{ addresses: [{ ip: "10.0.0.1" }], ports: [{ port: 80, protocol: "TCP" }] }] })), /10\.0\.0\.1/]],
   "horizontal-pod-autoscaler.within-bounds-at-quiescence": [
     [withFields("horizontalpodautoscalers", "spec", { minReplicas: 3 }), /has 2 replicas, expected 3 to 4/]],
   "node-lifecycle.untolerated-pods-evicted": [
     [withFields("nodes", "spec", { taints: [{ key: "gone", effect: "NoExecute" }] }), /does not tolerate/]],
-  "replication-controller.converges": [[withObject("replicationcontrollers", { kind: "ReplicationController",
-    metadata: stray, status: { replicas: 0 },
-    spec: { replicas: 1, selector: { a: "b" }, template: { metadata: { labels: { a: "b" } }, spec: template } } }),
-  /stray/]],
   "endpoint-slice-mirroring.no-stale-slice": [[withObject("endpointslices", { kind: "EndpointSlice",
     metadata: { ...stray, ownerReferences: [{ kind: "Endpoints", name: "gone", uid: "gone", controller: true }],
       labels: { "endpointslice.kubernetes.io/managed-by": "endpointslicemirroring-controller.k8s.io" } } }),
@@ -298,10 +271,6 @@ const liesOfOthers: typeof lies = {
   "persistent-volume.binding-bidirectional": [
     [withFields("persistentvolumeclaims", "status", { phase: "Pending" }), /is Pending, and not yet bound/]],
   "attach-detach.converges": [[without(change("volumeattachments")), /has no VolumeAttachment for worker-/]],
-  "garbage-collector.converges": [[withObject("configmaps", { kind: "ConfigMap", metadata: { ...stray,
-    ownerReferences: [{ apiVersion: "v1", kind: "Node", name: "gone", uid: "gone" }] } }), /its owners are gone/]],
-  "namespace.converges": [[withObject("namespaces", { kind: "Namespace", spec: { finalizers: ["kubernetes"] },
-    metadata: { name: "stray", uid: "stray", deletionTimestamp: "2026-01-01T00:00:00Z" }, status: {} }), /is empty/]],
   "node-ipam.converges": [[withFields("nodes", "spec", { podCIDRs: [] }), /has no podCIDR/]],
   "pod-gc.converges": [[without(change("nodes")), /its Node worker-. does not exist/]],
   "persistent-volume.phase-converges": [
@@ -357,15 +326,33 @@ const allLies = { ...lies, ...liesOfOthers, ...liesOfScaledDown }
 
 const conditions = properties.filter(({ kind }) => kind === "eventually")
 
+const mutated = conditions.filter(({ id }) => id in allLies)
+const leftToCases = conditions.filter(({ id, specified }) => !(id in allLies) && specified !== undefined)
+
+const saysAfter = (property: Property, { one, suite }: OwnCase, component: "stops" | "works"): string | undefined => {
+  const told: Array<Line> = []
+  playToRest(suite, [one], component, (line) => told.push(line))
+  const monitors = new Monitors([property])
+  monitors.onEvent(told)
+  return monitors.firstViolationAtQuiescence(told.at(-1)!.at_ms)?.message
+}
+
 describe("at quiescence", () => {
-  it("each property has a mutation", () => {
+  it("each property has a mutation, unless it is a settled check", () => {
     expect(verdict).toBe("held")
-    expect(Object.keys(allLies).toSorted()).toEqual(conditions.map(({ id }) => id).toSorted())
+    const others = conditions.filter((property) => !leftToCases.includes(property))
+    expect(Object.keys(allLies).toSorted()).toEqual(others.map(({ id }) => id).toSorted())
   })
-  it.each(conditions.map((property) => [property.id, property] as const))("%s", (name, property) => {
+  it.each(mutated.map((property) => [property.id, property] as const))("%s", (name, property) => {
     const told = name in lies ? lines : name in liesOfOthers ? others : scaledDown
     expect(says(property, told)).toBeUndefined()
     for (const [lie, what] of allLies[name]!) expect(says(property, lie(told))).toMatch(what)
+  })
+  it.each(leftToCases.map((property) => [property.id, property] as const))("%s fails in a case", (_, property) => {
+    const own = casesWithWork(property.specified).find((one) => saysAfter(property, one, "stops") !== undefined)
+    const advice = "add a case without faults that ends with this work undone if the controller stops, or a mutation"
+    expect(own, advice).toBeDefined()
+    expect(saysAfter(property, own!, "works")).toBeUndefined()
   })
 })
 

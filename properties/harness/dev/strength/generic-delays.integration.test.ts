@@ -11,7 +11,8 @@ import { genericDelays, withGenericDelay } from "#properties/harness/engine/bugs
 import { Monitors } from "#properties/harness/engine/check/monitors.ts"
 import { run } from "#properties/harness/engine/run.ts"
 import { propertiesOf } from "#properties/replaced.ts"
-import { runsWithDueWork } from "#properties/testing/due-work.ts"
+import { runOfCase, runsWithDueWork } from "#properties/testing/due-work.ts"
+import { casesWithWork } from "#properties/testing/own-cases.ts"
 import { sampleOf } from "#properties/testing/sample.ts"
 
 const excess_ms = 60_000
@@ -39,11 +40,21 @@ const victimOf = ({ machineOf, part, process, queues }) => ({
   queues: machineOf === undefined ? queues : undefined
 })
 
-const baselines = runsWithDueWork().map((input) => {
+const linesOf = (input) => {
   const lines = []
   run(input, { properties: [], record: (line) => lines.push(line) })
-  return { input, lines }
-})
+  return lines
+}
+const baselines = runsWithDueWork().map((input) => ({ input, lines: linesOf(input), after_ms: 20_000 }))
+
+/** The written runs, and then the component's own cases. The work before a case's change may not last. */
+function* runsFor(component) {
+  yield* baselines
+  for (const { one } of casesWithWork(component)) {
+    const { change_ms, input } = runOfCase(one)
+    yield { input, lines: linesOf(input), after_ms: change_ms }
+  }
+}
 
 /** The first work of the component that nothing postpones, and from when it is due. */
 const firstWorkIn = (lines, component, after_ms) => {
@@ -60,12 +71,13 @@ const firstWorkIn = (lines, component, after_ms) => {
   return undefined
 }
 
-const workOf = (component, after_ms) => {
-  for (const { input, lines } of baselines) {
+const workOf = (component) => {
+  for (const { after_ms, input, lines } of runsFor(component)) {
     const work = firstWorkIn(lines, component, after_ms)
     if (work !== undefined) return { input, ...work }
   }
-  throw new Error(`no run of testing/due-work.ts has work for ${deciderName(component)}`)
+  const advice = "add a case without faults to its suite, or a run to properties/testing/due-work.ts"
+  throw new Error(`${deciderName(component)} has no work that is due at once: ${advice}`)
 }
 
 /** The duties of one controller or process start together, and the first of them is late. */
@@ -124,7 +136,7 @@ const works = new Map()
 // There are four defects, so the sample has every component from each side, and changes the defect.
 it.each(sampleOf(cases, 3))("$name is too slow with a $defect, judged from the $side", (one) => {
   const { component, defect, hides } = one
-  if (!works.has(component)) works.set(component, workOf(component, 20_000))
+  if (!works.has(component)) works.set(component, workOf(component))
   const { input, parts } = planOf(component, defect, hides, works.get(component))
   const options = { properties: checksOf(component, defect), hides }
   expect(run(input, { ...options, parts }).broken?.kind).toBe("liveness")

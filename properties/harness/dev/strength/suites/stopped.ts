@@ -47,16 +47,29 @@ const faultsOf = ({ component }: Suite, { faults, safety_ms, topology }: RunInpu
 }
 
 /** The cases must share a cluster and the time of their change. No property is checked. */
-const claimsAfter = (suite: Suite, cases: ReadonlyArray<Case>, component: "stops" | "works"): OutcomeClaims => {
+export const playToRest = (
+  suite: Suite,
+  cases: ReadonlyArray<Case>,
+  component: "stops" | "works",
+  onLine: (line: Line) => void
+): void => {
   const stop_ms = component === "stops" ? start_ms + cases[0]!.change_ms - 1 : Infinity
   const usual = inputOf(cases, 1)
   const input = { ...Struct.omit(usual, ["isSuite"]), safety_ms: usual.safety_ms + rest_ms, healed_ms: 0 }
   const faults = component === "stops" ? faultsOf(suite, input, stop_ms) : input.faults
-  const claims = new OutcomeClaims()
-  const parts = withClient(suite.component, (client) => stoppable(client, () => claims.facts.now_ms >= stop_ms))
-  const listen = (line: Line): void => claims.onEvent(line)
+  let now_ms = 0
+  const parts = withClient(suite.component, (client) => stoppable(client, () => now_ms >= stop_ms))
+  const listen = (line: Line): void => {
+    now_ms = line.at_ms
+    onLine(line)
+  }
   const { broken } = run({ ...input, faults }, { properties: [], parts, listen })
   if (broken !== undefined) throw new Error(broken.message)
+}
+
+const claimsAfter = (suite: Suite, cases: ReadonlyArray<Case>, component: "stops" | "works"): OutcomeClaims => {
+  const claims = new OutcomeClaims()
+  playToRest(suite, cases, component, (line) => claims.onEvent(line))
   return claims
 }
 
