@@ -16,6 +16,7 @@ const tasks = {
     "report-schema": [[`${harness}/dev/docs/report-schema.ts`]],
     deviations: [[`${harness}/dev/docs/deviations.ts`]],
     "known-defects": [[`${harness}/dev/docs/known-defects.ts`]],
+    "simulator-version": [[`${harness}/dev/simulator-version/raise.ts`]],
     rates: [["properties/main.ts", "rates"]],
     corpus: [[quiet, `${harness}/dev/strength/distill.ts`]]
   },
