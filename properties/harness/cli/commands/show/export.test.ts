@@ -33,7 +33,8 @@ it.each([{}, { at: 300 }, { all: true, at: 164 }, { chart: "informer", last: 3 }
 it("mermaid implies --why, and --at replaces the violation", async () => {
   const text = await printed("mermaid")
   expect(text).toBe(await printed("mermaid", { why: true }))
-  expect(text).toMatch(/✗ reflector\.listed \(595[^]*Violation of informer\.initial-list-fresh.*\n {2}end\n?$/)
+  expect(text).toContain(`✗ reflector.listed (${golden.header.broke.seq},`)
+  expect(text).toMatch(/✗ reflector\.listed [^]*Violation of informer\.initial-list-fresh.*\n {2}end\n?$/)
   expect((await printed("mermaid", { at: 164 })).match(/✗ \S+/g)).toEqual(["✗ request.answered"])
 })
 
