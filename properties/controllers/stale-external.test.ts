@@ -47,6 +47,19 @@ it("a Node's namesake is known to lack its volumes only after a new list", () =>
   expectNearMiss("attachment-not-listed", after(external())).toContain("volumesAttached")
 })
 
+it("a PDB may miss a pod's change for a later second PDB only if that change was held back", () => {
+  const budget = (name, currentHealthy) =>
+    objectOf("PodDisruptionBudget", name, { spec: { selector }, status: { observedGeneration: 1, currentHealthy } })
+  const after = (start) =>
+    start
+      .put(0, "poddisruptionbudgets", budget("stale", 1))
+      .put(1_000, "pods", objectOf("Pod", "web", {}, { labels }))
+      .put(20_000, "poddisruptionbudgets", budget("other", 0))
+      .check("disruption.status-converges")
+  expect(after(held("pods"))).toBe("budget-not-synced")
+  expect(after(external())).toContain("currentHealthy 1, expected 0")
+})
+
 it("a PDB may keep an old size after a pod's change only if the new size was held back", () => {
   const set = (replicas) => objectOf("StatefulSet", "web", { spec: { replicas } })
   const fields = { spec: { selector, maxUnavailable: 1 }, status: { observedGeneration: 1, expectedPods: 1 } }

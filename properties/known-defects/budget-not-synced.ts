@@ -50,11 +50,24 @@ const wasScaledSince = (history: History, budget: Budget, change: Change): boole
   })
 }
 
+/** Each version of a budget that the controller's cache may have had when it handled the pod's event. */
+const budgetsAt = ({ able, now, views }: History, { at_ms, pod }: Change): ReadonlyArray<Budget> => {
+  const client = views.clientOf("disruption-controller")
+  const from_ms = able.observedUntil_ms(client, "poddisruptionbudgets", at_ms)
+  const to_ms = able.actedBy_ms(client, at_ms, "pods")
+  return [...now.poddisruptionbudgets.changedBy("namespace", pod.metadata.namespace, 0)].flatMap((uid) =>
+    now.poddisruptionbudgets
+      .versions(uid)
+      .filter((version, index, all) => version.at_ms <= to_ms && (all[index + 1]?.at_ms ?? Infinity) >= from_ms)
+      .flatMap(({ object }) => object ?? [])
+  )
+}
+
 const mayHaveMissedChange = (history: History, budget: Budget): boolean => {
   const change = lastChangeOfPods(history, budget)
   if (change === undefined) return false
   if (wasScaledSince(history, budget, change)) return true
-  const budgets = history.at(change.revision).poddisruptionbudgets.by("namespace", budget.metadata.namespace)
+  const budgets = budgetsAt(history, change)
   const others = budgets.filter(({ metadata }) => metadata.uid !== budget.metadata.uid)
   if (others.length === budgets.length) return false
   return !covers(budget, change.pod.metadata) || others.some((other) => covers(other, change.pod.metadata))

@@ -55,7 +55,7 @@ const preparations = (history: History, of: Owners, owner: string): ReadonlyArra
 /** When a sync of the deleted owner began to write pods, if it may have awaited a response during the deletion. */
 const lateWrite_ms = (history: History, of: Owners, owner: string): number | undefined => {
   const { now, views } = history
-  const client = views.isExternal(controllers[of]) ? "external" : "controller-manager"
+  const client = views.clientOf(controllers[of])
   const deletion = now[of].versions(owner).at(-1)!
   const writes = expectedWrites(history, owner).toSorted((a, b) => a.seq - b.seq)
   return preparations(history, of, owner)

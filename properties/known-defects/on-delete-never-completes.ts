@@ -6,7 +6,7 @@ import { type Finding, type KnownDefect, objectOf } from "#properties/framework/
 
 /** True if the controller's cache may have lacked the revision at that time. It then takes the update as current. */
 const mayHaveLacked = ({ able, now, views }: History, set: StatefulSet, name: string, at_ms: number): boolean => {
-  const client = views.isExternal("statefulset-controller") ? "external" : "controller-manager"
+  const client = views.clientOf("statefulset-controller")
   const created_ms = [...now.controllerrevisions.history(`${set.metadata.namespace}/${name}`)].at(-1)?.at_ms
   const observed_ms = able.observedUntil_ms(client, "controllerrevisions", at_ms)
   return hasLost(now, set, name) || (created_ms ?? -Infinity) > observed_ms

@@ -32,7 +32,7 @@ const hasMissedOrphan = ({ at_ms, holders, now, views }: History, of: Owners, ui
     synced_ms = Math.max(synced_ms, (isMissed ? versions[last] : (next ?? versions[last]))?.at_ms ?? 0)
   }
   if (orphans.length === 0) return false
-  const since = views.between(views.isExternal(controllers[of]) ? "external" : "controller-manager", synced_ms, at_ms)
+  const since = views.between(views.clientOf(controllers[of]), synced_ms, at_ms)
   return orphans.some(({ metadata }) => since.versions("pods", `${metadata.namespace}/${metadata.name}`).some(isOwned))
 }
 

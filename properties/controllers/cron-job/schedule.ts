@@ -108,7 +108,7 @@ export const afterRescheduling = (history: History, cronJob: CronJob): ReadonlyA
   )!
   const isCreation = change.seq === now.cronjobs.first(uid)!.seq
   if (isCreation && mergedPredecessor(history, "cronjob-controller", "cronjobs", cronJob) === undefined) return []
-  const client = views.isExternal("cronjob-controller") ? "external" : "controller-manager"
+  const client = views.clientOf("cronjob-controller")
   const observed_ms = views.actedBy_ms(client, change.at_ms)
   // A later edit causes a sync, unless the controller observes both as one update.
   if (openSince_ms(history, cronJob) > observed_ms) return []

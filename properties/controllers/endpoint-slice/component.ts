@@ -67,7 +67,7 @@ const afterUnknownNode_ms = ({ now }: History, service: Service): number => {
  */
 const afterStaleCache_ms = ({ able, now, views }: History, service: Service): number => {
   const { namespace, uid } = service.metadata
-  const client = views.isExternal(part) ? "external" : "controller-manager"
+  const client = views.clientOf(part)
   const versions = [...now.endpointslices.changedBy("owner", uid, -Infinity)].flatMap((slice) =>
     now.endpointslices.versions(slice)
   )

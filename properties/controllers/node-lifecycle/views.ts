@@ -11,8 +11,7 @@ import { backTo, type Version } from "#properties/framework/history/versioned.ts
 
 type Watched = "nodes" | "pods" | "leases"
 
-export const clientOf = ({ views }: History): ClientKind =>
-  views.isExternal("node-lifecycle") ? "external" : "controller-manager"
+export const clientOf = ({ views }: History): ClientKind => views.clientOf("node-lifecycle")
 
 /** True if the process that runs the controller made the commit. Any commit of a recording may be its own. */
 export const isByManager = ({ views }: History, line: Line): boolean =>

@@ -63,8 +63,7 @@ export const mayBeGone = (history: History, name: string, since_ms: number): boo
   )
 }
 
-const clientOf = ({ views }: History): ClientKind =>
-  views.isExternal("pod-garbage-collector-controller") ? "external" : "controller-manager"
+const clientOf = ({ views }: History): ClientKind => views.clientOf("pod-garbage-collector-controller")
 
 /** When the pass can have begun that has made a request now. Only a fault makes its requests slow. */
 export const passBegan_ms = (history: History): number => {

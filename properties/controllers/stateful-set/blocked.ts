@@ -48,7 +48,7 @@ const blocks = (claim: Pick<ApiObject, "metadata"> | undefined): boolean =>
  */
 export const claimsBlockUntil_ms = (history: History, component: Retrying, set: StatefulSet): number => {
   const { able, now, views } = history
-  const client = views.isExternal(component.part) ? "external" : "controller-manager"
+  const client = views.clientOf(component.part)
   const count = (set.spec.volumeClaimTemplates ?? []).length === 0 ? 0 : (set.spec.replicas ?? 1)
   const names = Array.from({ length: count }, (_, index) => `${set.metadata.name}-${startOf(set) + index}`)
   let until_ms = -Infinity

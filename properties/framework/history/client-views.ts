@@ -171,6 +171,11 @@ export class ClientViews {
     return part !== undefined && componentsIn(this.#replaced).some((component) => partsOf(component).includes(part))
   }
 
+  /** The client that runs this controller of the controller manager. */
+  clientOf(part: Replaceable | undefined): "external" | "controller-manager" {
+    return this.isExternal(part) ? "external" : "controller-manager"
+  }
+
   /** True unless the simulator provides the component. All components of a recording are real. */
   isReal(component: Replaceable | "api-server"): boolean {
     const replaced = this.replacedInRun ?? this.#replaced

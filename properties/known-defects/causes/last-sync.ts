@@ -32,7 +32,7 @@ export const viewsSinceLastSync = (
   margin_ms = 0
 ): PossibleViews =>
   history.views.between(
-    history.views.isExternal(controllers[of]) ? "external" : "controller-manager",
+    history.views.clientOf(controllers[of]),
     lastChange_ms(history, of, owner) - margin_ms,
     history.at_ms
   )
