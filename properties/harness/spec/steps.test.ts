@@ -49,7 +49,7 @@ const withWrongReason = (some) => some.filter((one) => needsReason(one) !== "unc
 /** Every object has these. */
 const frame = ["metadata", "name", "spec", "status"]
 /** The keys of these maps are no fields. A case may choose them. */
-const maps = ["labels", "annotations", "matchLabels", "nodeSelector", "hard", "used", "requests", "capacity"]
+const maps = ["labels", "annotations", "matchLabels", "nodeSelector", "hard", "used", "requests", "capacity", "data"]
 /** A program cannot guess the values of these fields. */
 const constants = ["reason", "type", "key", "effect", "finalizers"]
 
