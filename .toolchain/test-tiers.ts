@@ -87,7 +87,7 @@ const table: ReadonlyArray<Rows> = [
       "properties/cluster/{quiescence,machine-loss,linearizability/*}",
       "properties/{controllers/*/{component,planted},known-defects/fixed-defects}",
       "properties/framework/{property,required-events,specification/watch,specification/checks,history/running-clocks}",
-      "properties/framework/specification/slow-starts",
+      "properties/framework/{specification/slow-starts,history/retry-bucket}",
       "properties/kubelet/{allowances,behaviour,waits}",
       "properties/{node-network/network-policy,scheduler/eventually-runs}",
       "properties/controllers/{deployment,deployment/long-name,disruption/live-read,endpoint-slice/lost-slices,timed}",
