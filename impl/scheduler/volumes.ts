@@ -21,8 +21,8 @@ import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { classNameOf } from "#model/objects/volume-constants.ts"
-import { annotationOf, bindCompleted, claimsOf, noProvisioner, selectedNode } from
+import type { StorageClass } from "#model/objects/storage-class.ts"
+import { annotationOf, bindCompleted, claimsOf, classNameOf, noProvisioner, selectedNode } from
   "#model/objects/volume-constants.ts"
 
 /** Error: the claims were not bound, or were bound to volumes that this node cannot reach. */
@@ -55,6 +55,8 @@ export class Volumes {
   /** The volumes reserved for each pod that is being bound, by pod UID. */
   readonly #offers = new Map<string, Offer>()
   /** The offers as of the last filter, which is that of the current cycle. */
+  /** The classes of the pod's claims, as its filter read them. A later change does not affect its reservation. */
+  #classesOfFilter: ReadonlyMap<string, StorageClass | undefined> = new Map()
   #lastOffers: (node: Place) => Offer | undefined = () => undefined
   readonly #waiters = new Set<Cell<void>>()
 
@@ -150,6 +152,11 @@ export class Volumes {
 
   /** Returns a function that finds volumes on a node for the pod's unbound claims; see `offerOf`. */
   offers(pod: Pod): (node: NodeInfo) => Offer | undefined {
+    const names = claimsOf(pod).map((key) => classNameOf(this.claim(key)) ?? "")
+    this.#classesOfFilter = new Map(names.map((name) => [name, this.#classes.get(name)]))
+    return this.#offersNow(pod)
+  }
+  #offersNow(pod: Pod): (node: NodeInfo) => Offer | undefined {
     const unboundClaims = claimsOf(pod).flatMap((key) => {
       const claim = this.claim(key)
       return claim === undefined || isBound(claim) ? [] : [claim]
@@ -161,7 +168,7 @@ export class Volumes {
       return claim === undefined ? volume : withClaimRef(volume, claim)
     })
     const canProvision = (claim: PersistentVolumeClaim, { labels }: Place): boolean => {
-      const found = this.#classes.get(classNameOf(claim) ?? "")
+      const found = this.#classesOfFilter.get(classNameOf(claim) ?? "")
       return found !== undefined && found.provisioner !== noProvisioner && allowsNode(found, labels)
     }
     const isAssumedOn = (node: string) => (claim: PersistentVolumeClaim): boolean =>
@@ -173,12 +180,12 @@ export class Volumes {
   /** Whether the drivers have the capacity for the offer's new volumes. Each volume is checked on its own. */
   hasCapacityFor({ claimsToProvision }: Offer, node: Place): boolean {
     return claimsToProvision.every((claim) =>
-      this.#capacities.suffice(this.#classes.get(classNameOf(claim)!)!.provisioner, claim, node))
+      this.#capacities.suffice(this.#classesOfFilter.get(classNameOf(claim)!)!.provisioner, claim, node))
   }
   /** Deviates: The scheduler chooses the volumes again here. Kubernetes keeps the choice of its filter. */
   reserve(pod: Pod, node: NodeInfo): void {
     const ofFilter = this.#lastOffers(node)
-    const offer = this.offers(pod)(node)
+    const offer = this.#offersNow(pod)(node)
     if (offer === undefined) return
     // The filter has checked the capacity only for the volumes that it meant to provision.
     const hasLostVolume = offer.claimsToProvision.length > (ofFilter?.claimsToProvision.length ?? 0)
