@@ -38,7 +38,9 @@ const belongsTo = ({ metadata }: Service, { addressType, metadata: { labels = {}
 const hintsName = (wanted: string | undefined, hints?: ReadonlyArray<{ readonly name: string }>): boolean | undefined =>
   hints === undefined || hints.length === 0 ? undefined : hints.some(({ name }) => name === wanted)
 
-const addressesOf = (node: string, slices: ReadonlyArray<Slice>, { name = "" }: Port, zone?: string): Addresses => {
+const addressesOf = (
+  node: string, slices: ReadonlyArray<Slice>, { name = "" }: Pick<Port, "name">, zone?: string
+): Addresses => {
   const found = new Map<string, ReadonlyArray<Entry>>()
   for (const { endpoints, ports } of slices) {
     const port = ports?.find((one) => one.name === name && (one.protocol ?? "TCP") === "TCP")?.port
@@ -174,7 +176,7 @@ export const wrongChecks = (
   const unmatched = new Map(checks.map((check) => [check.service, check]))
   const isLocalAndReady: Condition = ({ isLocal, ready }) => isLocal && ready
   for (const service of services) {
-    const { externalTrafficPolicy, healthCheckNodePort, ports = [], type } = service.spec
+    const { externalTrafficPolicy, healthCheckNodePort, type } = service.spec
     if (type !== "LoadBalancer" || externalTrafficPolicy !== "Local" || !isProxied(service)) continue
     const name = `${service.metadata.namespace}/${service.metadata.name}`
     const check = unmatched.get(name)
@@ -183,7 +185,9 @@ export const wrongChecks = (
       return `the health check of ${name} is on port ${check?.port}; expected ${healthCheckNodePort}`
     }
     const serviceSlices = slices.filter((slice) => belongsTo(service, slice))
-    const all = ports.flatMap((port) => [...addressesOf(node, serviceSlices, port)])
+    // The endpoints of every port of the slices count, also of a port that the Service lacks.
+    const names = new Set(serviceSlices.flatMap(({ ports }) => ports ?? []).flatMap(({ name }) => name ?? []))
+    const all = [...names].flatMap((portName) => [...addressesOf(node, serviceSlices, { name: portName })])
     const count = (is: (entries: ReadonlyArray<Entry>) => boolean): number =>
       new Set(all.filter(([, entries]) => is(entries)).map(([address]) => address.slice(0, address.indexOf(":")))).size
     const endpoints_min = count((entries) => entries.every(isLocalAndReady))

@@ -124,6 +124,10 @@ export const kubeProxySteps = defineSteps({
             has it as \`localEndpoints\`, and outcomes call it \`healthyEndpoints\`.`,
           rules: ["reportsLocalEndpoints"]
         },
+        ports: {
+          text: "Count the endpoints of every port of its slices, also of a port that the Service lacks.",
+          rules: ["reportsLocalEndpoints"]
+        },
         code: {
           text: `Answer with the status code 200 if that number is positive and the proxy is healthy, and otherwise
             with 503.`,

@@ -157,6 +157,12 @@ describe("a node's health check for load balancers", () => {
     expect(violationOf(balanced, [30_101, 1])).toMatch(/port 30101; expected 30100/)
     expect(violationOf(balanced)).toMatch(/port undefined; expected 30100/)
   })
+  it("counts the endpoints of a port that the Service lacks", () => {
+    const other = { ...balanced, spec: { ...balanced.spec, ports: [{ name: "admin", port: 81, protocol: "TCP" }] } }
+    expect(violationOf(other, [30_100, 1])).toBeUndefined()
+    expect(violationOf(other, [30_100, 0])).toMatch(/0 local endpoints; expected 1/)
+    expect(violationOf(other, [30_100, 2])).toMatch(/2 local endpoints; expected 1/)
+  })
   it("is absent with externalTrafficPolicy Cluster", () => {
     expect(violationOf(service({ type: "LoadBalancer" }))).toBeUndefined()
     expect(violationOf(service({ type: "LoadBalancer" }), [30_100, 1])).toMatch(/needs none/)

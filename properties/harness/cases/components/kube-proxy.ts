@@ -153,6 +153,14 @@ const withRule: Rows = {
     ],
     ["proxy.health/count"]
   ],
+  "The health check of a load balancer counts the endpoints of a port that the Service lacks": [
+    [
+      service({ type: "LoadBalancer", externalTrafficPolicy: "Local" }),
+      slice([endpoint(1), endpoint(3)], { ports: [{ name: "admin", port: 81 }] })
+    ],
+    counted("traffic", 1, { node: "worker-1", healthyEndpoints: 2 }),
+    ["proxy.health/ports"]
+  ],
   "A slice's port has another name than the Service's": [
     [service(), slice(two, { ports: [{ name: "admin", port: 81 }] })],
     sendsTo([]),
