@@ -130,19 +130,26 @@ export const revisionMatchesTemplate = (component: string, of: "statefulsets" | 
   }
 })
 
+export const unusedRevisions = (
+  now: Stored, { metadata: { uid }, status }: ObservedObjects["statefulsets"]
+): ReadonlyArray<ControllerRevision> => {
+  const used = new Set([status.currentRevision,
+    ...now.pods.by("owner", uid).map((pod) => pod.metadata.labels?.[label])])
+  const revisions = now.controllerrevisions.by("owner", uid).toSorted(newestFirst)
+  // Revisions are numbered from a cache, so two can have the highest number.
+  const target = status.updateRevision ?? revisions[0]?.metadata.name
+  return revisions.filter(({ metadata }) => metadata.name !== target)
+    .filter(({ metadata }) => !used.has(metadata.labels?.[label] ?? metadata.name))
+}
+
 export const historyLimited = (component: string, of: "statefulsets" | "daemonsets"): Property => eventually({
   id: `${component}.history-limited`,
   says: `at quiescence a ${kinds[of].kind} has at most revisionHistoryLimit revisions that are not in use`,
   each: of as "statefulsets", needs: ["pods", "controllerrevisions"],
   while: (set) => !hasDeletionTimestamp(set) && set.spec.revisionHistoryLimit >= 0,
-  check: ({ metadata: { uid }, spec, status }, { now }) => {
-    const used = new Set([status.currentRevision,
-      ...now.pods.by("owner", uid).map((pod) => pod.metadata.labels?.[label])])
-    const revisions = now.controllerrevisions.by("owner", uid).toSorted(newestFirst)
-    // Revisions are numbered from a cache, so two can have the highest number.
-    const target = status.updateRevision ?? revisions[0]?.metadata.name
-    const unused = revisions.filter(({ metadata }) => metadata.name !== target)
-      .filter(({ metadata }) => !used.has(metadata.labels?.[label] ?? metadata.name))
+  check: (set, { now }) => {
+    const { spec } = set
+    const unused = unusedRevisions(now, set)
     return unused.length <= spec.revisionHistoryLimit
       || `has ${unused.length} unused revisions, expected at most ${spec.revisionHistoryLimit}`
   }

@@ -2,11 +2,12 @@
  * The StatefulSet controller does not watch ControllerRevisions, so the deletion of one triggers no sync. The DaemonSet
  * controller ignores a new revision that it controls, so it does not notice that a stale sync has reused its number. It
  * also uses the equal revision of a deleted namesake, whose deletion then triggers no sync (snapshot, deleteHistory).
+ * Both keep an unused revision that their last sync has not observed, even beyond revisionHistoryLimit.
  */
 import { controllerOf } from "#model/controller.ts"
 import { keyOf } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
-import { newestFirst } from "#properties/controller/revisions.ts"
+import { newestFirst, unusedRevisions } from "#properties/controller/revisions.ts"
 import type { History } from "#properties/framework/history.ts"
 import { viewsSinceLastSync } from "#properties/known-defects/causes/last-sync.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
@@ -48,14 +49,36 @@ const missesNamesakesDeletion = (finding: Finding, history: History): boolean =>
   })
 }
 
+/** True if the history is within its limit without the revisions that the last sync can have missed. */
+const missesUnusedRevision = (finding: Finding, history: History): boolean =>
+  (["statefulsets", "daemonsets"] as const).some((of) => {
+    const set = objectOf(finding, history, of as "statefulsets")
+    if (set === undefined) return false
+    const views = viewsSinceLastSync(history, of, set)
+    const observed = unusedRevisions(history.now, set).filter((revision) =>
+      views.versions("controllerrevisions", keyOf(revision)).every((seen) => seen !== undefined)
+    )
+    return observed.length <= set.spec.revisionHistoryLimit
+  })
+
+const ofHistory: ReadonlyArray<string> = ["stateful-set.history-limited", "daemon-set.history-limited"]
+
+const cause = (finding: Finding, history: History): boolean =>
+  ofHistory.includes(finding.id)
+    ? missesUnusedRevision(finding, history)
+    : [missesDeletion, missesAddition, missesNamesakesDeletion].some((misses) => misses(finding, history))
+
 export const revisionNotSynced: KnownDefect = {
   name: "revision-not-synced",
-  says: "a StatefulSet misses the deletion of its revision, and a DaemonSet a new one, until it or a pod changes",
+  says: "a StatefulSet misses a deleted or a new revision, and a DaemonSet a new one, until it or a pod changes",
   requires: "The last sync can have missed that change of the revision",
   source: "pkg/controller/statefulset NewStatefulSetController",
   scenario: "examples/known-defects/revision-not-synced.scenario.yaml",
   isSimulated: true,
-  breaks: ["stateful-set.newest-revision-matches-template", "daemon-set.newest-revision-matches-template"],
-  cause: (finding, history) =>
-    [missesDeletion, missesAddition, missesNamesakesDeletion].some((misses) => misses(finding, history))
+  breaks: [
+    "stateful-set.newest-revision-matches-template",
+    "daemon-set.newest-revision-matches-template",
+    ...ofHistory
+  ],
+  cause
 }

@@ -143,3 +143,18 @@ it("a DaemonSet must count a new Node for which it has created a pod", () => {
     .put(30_000, "pods", objectOf("Pod", "agent-1", { spec: { nodeName: "one" } }, ownedBy("DaemonSet", "agent")))
   expect(outcomes.check("daemon-set.converges")).toContain("expected 1")
 })
+
+it.each([
+  ["StatefulSet", "statefulsets", "stateful-set.history-limited"],
+  ["DaemonSet", "daemonsets", "daemon-set.history-limited"]
+])("a %s may keep only those unused revisions that its last sync can have missed", (kind, resource, id) => {
+  const revision = (name, number) => objectOf("ControllerRevision", name, { revision: number }, ownedBy(kind, "db"))
+  const withUnusedAt = (...times_ms) => {
+    const outcomes = external().put(0, "controllerrevisions", revision("current", 9))
+    for (const at_ms of times_ms) outcomes.put(at_ms, "controllerrevisions", revision(`unused-${at_ms}`, 1))
+    return outcomes.put(20_000, resource, objectOf(kind, "db", { spec: { revisionHistoryLimit: 0 } })).check(id)
+  }
+  expect(withUnusedAt(20_000)).toBe("revision-not-synced")
+  expect(withUnusedAt(10_000)).toContain("has 1 unused")
+  expect(withUnusedAt(10_000, 20_000)).toContain("has 2 unused")
+})
