@@ -26,6 +26,9 @@ export interface Dependencies extends LoopDependencies {
   readonly forgotten: (uid: string) => void
 }
 
+const showsReadySandbox = ({ status }: Pod): boolean =>
+  status.conditions?.find(({ type }) => type === "PodReadyToStartContainers")?.status === "True"
+
 export class PodWorkers {
   readonly #on: Dependencies
   readonly #workers = new Map<string, Worker>()
@@ -153,7 +156,9 @@ export class PodWorkers {
     if (!isStatic(pod)) this.#on.statuses.seen(pod)
     const isOver = isTerminal(pod.status.phase)
     if (isOver || pod.metadata.deletionTimestamp !== undefined) this.#admitter.forget(worker.uid)
-    if (pod.metadata.deletionTimestamp !== undefined || (isOver && this.pods.isAlive(worker.uid))) {
+    // Another client may have ended the pod while no kubelet ran. Its status then lacks the end of its containers.
+    const mustEnd = isOver && (this.pods.isAlive(worker.uid) || showsReadySandbox(pod))
+    if (pod.metadata.deletionTimestamp !== undefined || mustEnd) {
       this.#loop.adopt(worker)
       requestTermination(worker, isOver ? "finished" : "deleted")
     } else if (isOver) {
