@@ -38,13 +38,15 @@ it("an outdated pod is excused only while a foreign pod has a replica's name", (
 })
 
 it("the revision that is rolled out is in use, even if another has its number", () => {
+  const fields = { spec: { revisionHistoryLimit: 0 }, status: { currentRevision: "a", updateRevision: "b" } }
   const withRevisions = (...names: ReadonlyArray<string>) =>
-    withSet({ revisionHistoryLimit: 0 }, { currentRevision: "a", updateRevision: "b" })
+    new Outcomes()
       .put(
         0,
         "controllerrevisions",
         ...names.map((name) => objectOf("ControllerRevision", name, { revision: 3 }, owned))
       )
+      .put(20_000, "statefulsets", objectOf("StatefulSet", "db", fields))
       .check("stateful-set.history-limited")
   expect(withRevisions("a", "b")).toBe("held")
   expect(withRevisions("a", "b", "c")).toContain("has 1 unused")
