@@ -18,8 +18,8 @@ const podsOf = ({ now }: History, { metadata }: StatefulSet): ReadonlyArray<Pod>
   [...now.pods.changedBy("owner", metadata.uid, 0)].flatMap((pod) => now.pods.known(pod) ?? [])
 
 /**
- * The retry after a claim has failed each sync of the period. Each commit of the set or of its pods triggers a sync. So
- * it lengthens the back-off during the period, and ends the wait after it.
+ * When the controller syncs again, if all its syncs in the period have failed because of a claim. Each commit of the
+ * set or of its pods triggers a sync. Such a commit lengthens the back-off during the period, and ends it afterwards.
  */
 export const retryAfterClaim_ms = (history: History, component: Retrying, set: StatefulSet, period: Period): number => {
   const { pods, statefulsets } = history.now

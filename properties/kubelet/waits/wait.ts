@@ -52,9 +52,8 @@ export const onMachine_ms = ({ faultFree }: History, timer_ms: number): number =
   faultFree.doClocksAgree ? timer_ms : slow(timer_ms)
 
 /**
- * When a call to the runtime that is due at `due_ms` can go ahead at the latest. It then still needs `takes_ms`. A slow
- * runtime delays the call. So does each pause of the two processes, and each of the `outages`,
- * that begins before the call's end.
+ * The latest start of a call to the runtime that is due at `due_ms` and lasts `takes_ms`. A slow runtime delays the
+ * call. So does a pause of the kubelet or the runtime, or one of the `outages`, if it begins before the call ends.
  */
 export const undelayed_ms = (
   history: History,
