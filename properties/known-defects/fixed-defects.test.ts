@@ -36,7 +36,7 @@ it("an update with OnDelete that never completes", () => {
   expectNearMiss("on-delete-never-completes", verdict("1.37", { statefulSet: { release: "1.36" } })).toBe(id)
 })
 
-it("a change of currentRevision under OnDelete leaves that defect possible only if the revision was gone", () => {
+it("a new currentRevision under OnDelete fits that defect only if the cache may have lacked the old one", () => {
   const labels = { app: "db" }
   const spec = { replicas: 0, selector: { matchLabels: labels }, updateStrategy: { type: "OnDelete" } }
   const set = (currentRevision, updateRevision) =>
@@ -53,6 +53,10 @@ it("a change of currentRevision under OnDelete leaves that defect possible only 
       .check("stateful-set.on-delete-update-completes")
   expect(verdict(start().drop(50_000, "controllerrevisions", first))).toBe("on-delete-never-completes")
   expect(verdict(start())).toContain("has the currentRevision b, expected c")
+  const createdAt = (at_ms) =>
+    new Outcomes().led().put(0, "statefulsets", set("a", "a")).put(at_ms, "controllerrevisions", first)
+  expect(verdict(createdAt(59_990))).toBe("on-delete-never-completes")
+  expect(verdict(createdAt(50_000))).toContain("has the currentRevision b, expected c")
 })
 
 it("a BestEffort pod whose container has a request", () => {
