@@ -2,10 +2,16 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path"
 import { checksFromOutside } from "#properties/harness/dev/strength/simulated-suite.ts"
+import { errorCode } from "#properties/harness/engine/files/bad-input.ts"
 import { record } from "#properties/harness/engine/mode/checks.ts"
 import { casesIn, currentId, suites } from "#properties/harness/cases/suites.ts"
 import { inputOf } from "#properties/harness/engine/suite/input.ts"
 import { judgeRun, noProgress, noteProgress } from "#properties/harness/engine/suite/results.ts"
+
+// A reader such as `head` may close the pipe early.
+process.stdout.on("error", (error) => {
+  if (errorCode(error) !== "EPIPE") throw error
+})
 
 const [wanted = "", trace = "plimsoll-out/case.ndjson"] = process.argv.slice(2)
 const all = suites.flatMap(casesIn)
