@@ -218,7 +218,10 @@ it("an eviction delays admissions only if a critical pod has waited during it", 
   expect(delayedUntil_ms({})).toBeLessThan(60_000)
 })
 
-it("the preStop hook of an exited container counts only if a pause has kept the kubelet from seeing the exit", () => {
+it.each([
+  ["a pause", (at_ms) => ({ type: "process.pause", process: "kubelet/worker-1", duration_ms: 49_000 - at_ms })],
+  ["an outage", (at_ms) => ({ type: "process.crash", process: runtime, restart_ms: 44_500 - at_ms })]
+])("the preStop hook of an exited container counts only if %s has kept the kubelet from seeing the exit", (_, from) => {
   const p = {
     restartPolicy: "Never",
     containers: [
@@ -226,10 +229,10 @@ it("the preStop hook of an exited container counts only if a pause has kept the 
       { name: "side", image: "job:1", args: ["--run-ms=25000"], lifecycle: { preStop: { sleep: { seconds: 25 } } } }
     ]
   }
-  // The container exits at 36 s, and the kubelet resumes at 49 s.
+  // The container exits at 36 s.
   const removedLate = (at_ms: number): string | undefined => {
-    const pause = { id: 1, at_ms, type: "process.pause", process: "kubelet/worker-1", duration_ms: 49_000 - at_ms }
-    const events = runOf({ p }, 100_000, [pause], [{ at_ms: 45_000, type: "pod.delete", name: "p" }])
+    const deletion = { at_ms: 45_000, type: "pod.delete", name: "p" }
+    const events = runOf({ p }, 100_000, [{ id: 1, at_ms, ...from(at_ms) }], [deletion])
     const lastExit = events("container.exited").at(-1)!
     const removal = movedTo(events("object.deleted", "pods")[0]!, 74_000)
     return violation("kubelet.pod-handled-promptly", [
