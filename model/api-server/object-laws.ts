@@ -8,6 +8,7 @@ import type { EventOf, Judged } from "#model/events.ts"
 import type { ApiObject, Generations } from "#model/kinds.ts"
 import { definitions } from "#model/kinds/catalogue.ts"
 import type { ObjectMeta } from "#model/objects/metadata.ts"
+import { collectorFinalizers } from "#model/objects/metadata-rules.ts"
 import { equal } from "#model/objects/equality.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { generationsOf } from "#model/observed.ts"
@@ -127,8 +128,7 @@ export const deletionIsLawful = (before: Remembered, meta: ObjectMeta, resource:
     && millisOf(deletionTimestamp) >= millisOf(before.deletionTimestamp) - shrunk_ms
 }
 
-/** The garbage collector's finalizers, which a later DELETE may still add. Source: apiserver registry store.go. */
-const collectorFinalizers: ReadonlyArray<string> = ["orphan", "foregroundDeletion"]
+/** A later DELETE may still add the garbage collector's finalizers. */
 const finalizersAreValid = (before: Remembered, meta: ObjectMeta): boolean => before.deletionTimestamp === undefined
   || (meta.finalizers ?? []).every((finalizer) => before.finalizers.includes(finalizer) ||
     collectorFinalizers.includes(finalizer))

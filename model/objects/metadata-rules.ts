@@ -16,6 +16,11 @@ type Texts = Readonly<Record<string, string>>
 const annotations_max_bytes = 256 * 1024
 export const orphanFinalizer = "orphan"
 export const foregroundFinalizer = "foregroundDeletion"
+/**
+ * The garbage collector's own finalizers follow the policy of the last DELETE: one that asks for none of them removes
+ * the object as it stands. Source: apiserver registry/generic/registry/store.go deletionFinalizersForGarbageCollection.
+ */
+export const collectorFinalizers: ReadonlyArray<string> = [orphanFinalizer, foregroundFinalizer]
 
 export const validateLabels = (labels: Texts, field: string): Causes => Object.entries(labels).flatMap(([key, value]) =>
   [...each(field, key, qualifiedName(key)), ...each(field, value, labelValue(value))])

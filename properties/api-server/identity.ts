@@ -7,6 +7,7 @@
 import type { Line } from "#model/events.ts"
 import { apiVersionOf } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
+import { collectorFinalizers } from "#model/objects/metadata-rules.ts"
 import { ownValue } from "#model/objects/own.ts"
 import { anyResourceOf, kindOf, type ObservedResource } from "#model/observed.ts"
 import { workloadStatus } from "#properties/framework/foreign-writes.ts"
@@ -158,11 +159,15 @@ const leaseIsOwnedByNode = () => ({ event }: Line): MonitorResult => {
   return other === undefined ? satisfied : `${event.key} is owned by ${String(other["kind"])} ${String(other["name"])}`
 }
 
-/** Removing the last finalizer may remove the object in the same write, but only if it was terminating. */
+/**
+ * Removing the last finalizer may remove the object in the same write, but only if it was terminating. A DELETE in the
+ * background drops the garbage collector's finalizers in the same way.
+ */
 const removalFollowsDeletion = () => ({ event }: Line): MonitorResult => {
   if (event.type !== "object.deleted") return undefined
   const { deletionTimestamp, finalizers } = (event.object as unknown as ObjectLike).metadata
-  const remainingFinalizers = (finalizers ?? []) as ReadonlyArray<string>
+  const remainingFinalizers = ((finalizers ?? []) as ReadonlyArray<string>)
+    .filter((finalizer) => !collectorFinalizers.includes(finalizer))
   return remainingFinalizers.length === 0 ? undefined : deletionTimestamp !== undefined ? satisfied
     : `${event.key} was removed with the finalizers ${remainingFinalizers.join()} but without a deletionTimestamp`
 }

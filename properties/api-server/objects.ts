@@ -1,7 +1,7 @@
 /** Properties of every stored object. Invariants 14 to 24, 47 and 81 of model/invariants.ts. */
 import { type ApiObject, isKind } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
-import { foregroundFinalizer, orphanFinalizer } from "#model/objects/metadata-rules.ts"
+import { collectorFinalizers } from "#model/objects/metadata-rules.ts"
 import { equal } from "#model/objects/equality.ts"
 import { generationsOf } from "#model/observed.ts"
 import { at, isObject, ofUpdates, versionOf } from "#properties/api-server/history.ts"
@@ -138,11 +138,6 @@ const uids = always("api-server.uid-unique", "a UID is assigned only once, and a
   }
 }, ["object."], { renewals: "none" })
 
-/**
- * The garbage collector's own finalizers follow the policy of the last DELETE: one that asks for none of them removes
- * the object as it stands. Source: apiserver registry/generic/registry/store.go deletionFinalizersForGarbageCollection.
- */
-const collectorFinalizers: ReadonlyArray<string> = [orphanFinalizer, foregroundFinalizer]
 /** A request gets a response, or its server abandons it, within this time. */
 const abandoned_ms = slow(requestTimeout_ms) + slack_ms
 
