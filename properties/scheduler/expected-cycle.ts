@@ -36,7 +36,8 @@ export const expectedCycle = (
       const other = isAssumed ? history.now.pods.known(otherUid) : undefined
       return other !== undefined && sharesClaim(pod, other)
     })
-    const others = [...snapshot.pods.keys()].flatMap((otherUid) => history.now.pods.known(otherUid) ?? [])
+    const others = [...snapshot.pods.keys(), ...snapshot.nominated.keys()]
+      .flatMap((otherUid) => history.now.pods.known(otherUid) ?? [])
     const claims = isDeciding ? undefined : claimsFor(history, actor, pod, snapshot.nodes.keys(), others)
     if (claims === undefined) return claimsUncertain
     around = { ...around, claims }
