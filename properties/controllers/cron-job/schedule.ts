@@ -109,9 +109,10 @@ export const afterRescheduling = (history: History, cronJob: CronJob): ReadonlyA
   const isCreation = change.seq === now.cronjobs.first(uid)!.seq
   if (isCreation && mergedPredecessor(history, "cronjob-controller", "cronjobs", cronJob) === undefined) return []
   const client = views.clientOf("cronjob-controller")
-  const observed_ms = views.actedBy_ms(client, change.at_ms)
+  const observed_ms = views.actedBy_ms(client, change.at_ms, "cronjobs")
   // A later edit causes a sync, unless the controller observes both as one update.
   if (openSince_ms(history, cronJob) > observed_ms) return []
-  const next_ms = observed_ms === Infinity ? Infinity : nextTime_ms(cronJob, epoch_ms + observed_ms)
-  return [{ exemption: awaitsResync, until_ms: next_ms - epoch_ms }]
+  const { ahead_ms, behind_ms } = history.part(Clocks).skew()
+  const next_ms = observed_ms === Infinity ? Infinity : nextTime_ms(cronJob, epoch_ms + observed_ms + ahead_ms)
+  return [{ exemption: awaitsResync, until_ms: next_ms - epoch_ms + behind_ms }]
 }

@@ -86,7 +86,8 @@ const untilNextSync = (history: History, quota: ResourceQuota): Postponement => 
 const afterReplacement = (history: History, quota: ResourceQuota): ReadonlyArray<Postponement> => {
   const predecessor = mergedPredecessor(history, "resourcequota-controller", "resourcequotas", quota)
   if (predecessor === undefined || !equal(predecessor.spec.hard, quota.spec.hard)) return []
-  const observed_ms = history.views.actedBy_ms("external", history.now.resourcequotas.first(quota.metadata.uid)!.at_ms)
+  const created_ms = history.now.resourcequotas.first(quota.metadata.uid)!.at_ms
+  const observed_ms = history.views.actedBy_ms("external", created_ms, "resourcequotas")
   return [{ exemption: awaitsResync, until_ms: observed_ms + slow(syncPeriod_ms) }]
 }
 

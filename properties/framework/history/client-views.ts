@@ -271,8 +271,8 @@ export class ClientViews {
   }
 
   /** See `Able.actedBy_ms`. */
-  actedBy_ms(client: ClientKind, at_ms: number): number {
-    return this.#able.actedBy_ms(client, at_ms)
+  actedBy_ms(client: ClientKind, at_ms: number, watched?: string): number {
+    return this.#able.actedBy_ms(client, at_ms, watched)
   }
 
   /** The views that a client of Plimsoll's API server can have had between two times, before the current event. */
