@@ -37,7 +37,7 @@ const permitted = {
   accessors: ["availableOf", "foregroundFinalizer", "hasFailed", "isDeletedWith", "mayPreempt", "needsScale"],
   // These causes require that the rules hold in an earlier view, or for all other objects. They exempt nothing by them.
   "moved-slice-proxied": ["wrongChecks", "wrongRules"],
-  "taint-not-synced": ["due", "wrongCount"]
+  "taint-not-synced": ["due"]
 }
 
 // The model and the simulator can share an error. A cause that calls the wrong rule would then exempt the violation.

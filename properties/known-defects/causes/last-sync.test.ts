@@ -119,6 +119,22 @@ it("a DaemonSet may miss a Node that returns to its pod, but not one that needs 
   expect(withPodOn("other")).toContain("expected 1")
 })
 
+it("a DaemonSet may keep a failed pod only if its Node has returned since the last sync", () => {
+  const failed = { spec: { nodeName: "one" }, status: { phase: "Failed" } }
+  const withNodeAt = (at_ms, counts = {}) => {
+    const status = { observedGeneration: 1, ...counts }
+    const outcomes = at_ms === 0 ? external().put(0, "nodes", objectOf("Node", "one")) : external()
+    outcomes
+      .put(20_000, "daemonsets", objectOf("DaemonSet", "agent", { spec: { template: { spec: {} } }, status }))
+      .put(20_000, "pods", objectOf("Pod", "agent-1", failed, ownedBy("DaemonSet", "agent")))
+    if (at_ms > 0) outcomes.put(at_ms, "nodes", objectOf("Node", "one"))
+    return outcomes.check("daemon-set.converges")
+  }
+  expect(withNodeAt(30_000)).toBe("taint-not-synced")
+  expect(withNodeAt(0)).toContain("expected 1")
+  expect(withNodeAt(0, { desiredNumberScheduled: 1, currentNumberScheduled: 1 })).toContain("has not deleted agent-1")
+})
+
 it("a DaemonSet with a misscheduled pod may miss the deletion of its Node, but no other change", () => {
   const tainted = objectOf("Node", "one", { spec: { taints: [{ key: "dedicated", effect: "NoSchedule" }] } })
   const status = { observedGeneration: 1, numberMisscheduled: 1 }
