@@ -4,6 +4,7 @@
  * Source: pv_controller.go syncUnboundClaim, syncBoundClaim; index.go findBestMatchForClaim, v1.36.
  * Deviates: A terminating claim is neither provisioned nor given the default StorageClass; Kubernetes does both.
  * Deviates: A bound claim's `status.accessModes` does not follow later changes of its volume.
+ * Deviates: A claim's `status.currentVolumeAttributesClassName` is neither set by a binding, nor cleared without one.
  */
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"

@@ -29,6 +29,7 @@ import {
 import type { Situation } from "#properties/harness/cases/case.ts"
 import {
   change,
+  claimSpec,
   counted,
   createNode,
   elsewhere,
@@ -229,9 +230,12 @@ const crossing = Object.entries({ listed: { namespaces: ["other"] }, selected: {
     return affinities.map((affinity, index) => podWith(`${says}-${index}`, {}, { affinity }))
   }
 )
+const volume = { accessModes: claimSpec.accessModes, capacity: { storage: "1Gi" }, hostPath: { path: "/data" } }
+/** The binder clears the current class of a PVC that has no volume, and replaces it when it binds the PVC. */
 const withCurrentClass = [
-  claim("current", {}),
-  patchStatus(claims, "current", { currentVolumeAttributesClassName: "gold" })
+  create("persistentvolumes", named(own("current"), { spec: volume })),
+  after(2_000, claim("current", { storageClassName: "", volumeName: own("current") })),
+  after(5_000, patchStatus(claims, "current", { currentVolumeAttributesClassName: "gold" }))
 ]
 const onlyGold = selecting("VolumeAttributesClass", "In", "gold")
 
@@ -273,9 +277,8 @@ const scopes: ReadonlyArray<Situation> = [
       )
     )
   ),
-  withChecks(
-    ["quota.scopes/attributes", "quota.scopes/kinds"],
-    counts(
+  {
+    ...counts(
       "The current and the target class put a PVC within VolumeAttributesClass",
       [
         ...withCurrentClass,
@@ -287,8 +290,10 @@ const scopes: ReadonlyArray<Situation> = [
       ],
       { [claims]: "2", "count/pods": "0" },
       onlyGold
-    )
-  )
+    ),
+    checks: ["quota.scopes/attributes", "quota.scopes/kinds"],
+    cluster: { hasStorage: true }
+  }
 ]
 
 /** The usage must fall long before the periodic sync. */
@@ -317,6 +322,7 @@ const releases: ReadonlyArray<Situation> = [
     checks: ["quota.sync/claim", "quota.scopes/attributes"],
     given: [...withCurrentClass, limit({ [claims]: "5" }, onlyGold)],
     when: [patchStatus(claims, "current", { currentVolumeAttributesClassName: "silver" })],
+    cluster: { hasStorage: true },
     ...fallsTo({ [claims]: "0" })
   },
   {
