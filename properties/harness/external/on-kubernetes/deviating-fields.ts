@@ -9,8 +9,11 @@ import { isMirror } from "#model/objects/pod/static.ts"
 
 /** By kind: the paths, without list indexes, that differ besides those which the simulator never writes. */
 const deviating: Readonly<Record<string, RegExp>> = {
-  /** An adapter has no version stamp, and lacks one feature. A Node's images follow from the scheduler's choices. */
-  Node: /^status\.(nodeInfo\.kubeletVersion|declaredFeatures|images\..*)$/,
+  /**
+   * An adapter has no version stamp, and lacks one feature. A Node's images follow from the scheduler's choices.
+   * Deviates: A generated run has no TTL controller.
+   */
+  Node: /^status\.(nodeInfo\.kubeletVersion|declaredFeatures|images\..*)$|alpha\.kubernetes\.io\/ttl$/,
   /** Deviates: A mirror pod lacks the time at which the kubelet saw it. */
   Pod: /\/config\.seen$/
 }
