@@ -147,7 +147,7 @@ const usageUnknown: Exemption = {
   reason: "No event shows which pods, or which allocatable amount, the kubelet counted for the message of a rejection."
 }
 
-const amounts_max = 2_000 // ASSUMED: eleven static pods can give more only if no two sums of their requests are equal.
+const amounts_max = 2_000 // ASSUMED: eleven pods can give more only if no two sums of their requests are equal.
 
 /** One subset of the pods for each amount of the resource that some of them request together. */
 const subsetsByAmount = (pods: ReadonlyArray<Pod>, resource: string): ReadonlyArray<ReadonlyArray<Pod>> | undefined => {
@@ -160,6 +160,16 @@ const subsetsByAmount = (pods: ReadonlyArray<Pod>, resource: string): ReadonlyAr
     if (byAmount.size > amounts_max) return undefined
   }
   return [...byAmount.values()]
+}
+
+/** A pod counts from its admission, but the first event about it is the start of its worker. */
+const mayBeAdmitted = (history: History, kubelet: string): ReadonlyArray<Pod> => {
+  const hasWorker = ({ metadata }: Pod): boolean => history.part(Kubelets).worker(kubelet, metadata.uid) !== undefined
+  const bound = history.now.pods.by("node", machineOf(kubelet))
+  return [
+    ...waitingStaticPods(history, kubelet),
+    ...bound.filter((pod) => !isOver(pod) && !isMirror(pod) && !hasWorker(pod))
+  ]
 }
 
 /** The views in which the numbers of the rejection's message are checked. */
@@ -177,8 +187,7 @@ const messageViews = (
   // No event shows when a rejected pod that is being deleted stops counting.
   const hasLeaving = leavingOf(history, kubelet).length > 0
   if (!isKnown || hasLeaving || !others.every((other) => other !== undefined)) return usageUnknown
-  // A static pod counts from its admission, but the first event about it is the start of its worker.
-  const subsets = subsetsByAmount(waitingStaticPods(history, kubelet), reason.slice("OutOf".length))
+  const subsets = subsetsByAmount(mayBeAdmitted(history, kubelet), reason.slice("OutOf".length))
   if (subsets === undefined) return usageUnknown
   return views.flatMap((view) => subsets.map((subset) => ({ ...view, others: [...others, ...subset] })))
 }

@@ -55,6 +55,21 @@ describe("a rejection", () => {
     expect(reporting(1_800, 20)).toBeUndefined()
     expect(reporting(1_700, 20)).toContain("givesNumbers")
   })
+  it("may count a bound pod in its message before the pod's worker starts, but not one that it has rejected", () => {
+    const reporting = (used: number, ...earlier: ReadonlyArray<Given>) => {
+      const commits = new Commits()
+      const status = { phase: "Failed", reason: "OutOfcpu", message: `requested: 3000, used: ${used}, capacity: 2000` }
+      return broken(property, [commits.put(0, "nodes", node()), listed("nodes", commits.revision),
+        commits.put(1, "pods", podOf("other", "v", asking("2500m"))),
+        commits.put(1, "pods", podOf("web", "u", asking("3"))),
+        ...earlier, refuses("OutOfcpu"), commits.put(10, "pods", podOf("web", "u", asking("3"), status)),
+        ofKubelet("podStatus.posted", "u", { revision: commits.revision }, 10)])
+    }
+    expect(reporting(0)).toBeUndefined()
+    expect(reporting(2_500)).toBeUndefined()
+    expect(reporting(100)).toContain("givesNumbers")
+    expect(reporting(2_500, refuses("OutOfcpu", "v"))).toContain("givesNumbers")
+  })
   it("of a static pod needs a shortage that preemption cannot end", () => {
     const rejected = (cpu: string, reason: string) => {
       const { refused, written } = manifestOf({ resources: { requests: { cpu } } })
