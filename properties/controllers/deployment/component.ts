@@ -1,7 +1,15 @@
 /** The Deployment controller as the checks see it. */
 import { controllerOf } from "#model/controller.ts"
 import { specification } from "#model/controllers/deployment/decision.ts"
-import { annotationOf, isOf, isRolling, newSetOf, revisionOf, type Sets } from "#model/controllers/deployment/sets.ts"
+import {
+  annotationOf,
+  isOf,
+  isRolling,
+  newSetOf,
+  revisionOf,
+  revisionTextOf,
+  type Sets
+} from "#model/controllers/deployment/sets.ts"
 import { isOnlyScaled } from "#model/controllers/deployment/sizes.ts"
 import { newReasonOf, progressOf } from "#model/controllers/deployment/status.ts"
 import { type View, viewIn, type Write } from "#model/controllers/deployment/view.ts"
@@ -34,7 +42,7 @@ const creationOf = (deployment: Deployment, { history, sync, write }: Origin<Wri
     if (write.before.status.collisionCount !== write.after.status.collisionCount) return "collided"
     if (newReasonOf(write) === "ReplicaSetCreateError") return "failed"
     if (newReasonOf(write) === "NewReplicaSetCreated") return "succeeded"
-    const isRevised = revisionOf(write.before) !== revisionOf(write.after)
+    const isRevised = revisionTextOf(write.before) !== revisionTextOf(write.after)
     return isRevised && progressOf(write.after) === undefined ? "existed" : "none"
   }
   const request = sync.requests.find(({ event }) => event.verb === "create")
@@ -94,7 +102,7 @@ const writeOf = ({ change, line, object, previous, resource }: Commit, history: 
   if (resource === "deployments") {
     const [before, after] = [previous as Deployment | undefined, object as Deployment]
     if (before === undefined || before.metadata.generation !== after.metadata.generation) return undefined
-    const isSame = equal(before.status, after.status) && revisionOf(before) === revisionOf(after)
+    const isSame = equal(before.status, after.status) && revisionTextOf(before) === revisionTextOf(after)
     return isSame ? undefined : { type: "status.written", before, after }
   }
   if (resource !== "replicasets") return undefined
