@@ -27,16 +27,25 @@ interface Slot {
   readonly claim: PersistentVolumeClaim | undefined
 }
 
-/** The owners that the policy requires. A claim of an earlier set or pod of the same name is left as it is. */
+const ownerByPolicy = (set: StatefulSet, pod: Pod): OwnerReference | undefined => {
+  const { whenDeleted, whenScaled } = set.spec.persistentVolumeClaimRetentionPolicy ?? {}
+  if (whenScaled === "Delete" && !isDesired(set, ordinalOf(pod))) return ownerReference("pods", pod)
+  return whenDeleted === "Delete" ? ownerReference("statefulsets", set) : undefined
+}
+
+/**
+ * The owners that the policy requires. A claim of an earlier set or pod of the same name is left as it is. A reference
+ * in another apiVersion names neither the set nor the pod (matchesRef).
+ */
 const requiredOwners = (set: StatefulSet, pod: Pod, owners: Owners): Owners => {
-  const named = ({ kind, name }: OwnerReference): string | undefined =>
-    [set, pod].find((one) => one.kind === kind && one.metadata.name === name)?.metadata.uid
+  const own = [ownerReference("statefulsets", set), ownerReference("pods", pod)]
+  const named = ({ apiVersion, kind, name }: OwnerReference): string | undefined =>
+    own.find((one) => one.apiVersion === apiVersion && one.kind === kind && one.name === name)?.uid
   if (owners.some((owner) => (named(owner) ?? owner.uid) !== owner.uid)) return owners
   const others = owners.filter((owner) => named(owner) === undefined)
   if (others.some(({ controller }) => controller === true)) return others
-  const { whenDeleted, whenScaled } = set.spec.persistentVolumeClaimRetentionPolicy ?? {}
-  if (whenScaled === "Delete" && !isDesired(set, ordinalOf(pod))) return [...others, ownerReference("pods", pod)]
-  return whenDeleted === "Delete" ? [...others, ownerReference("statefulsets", set)] : others
+  const owner = ownerByPolicy(set, pod)
+  return owner === undefined || others.some(({ uid }) => uid === owner.uid) ? others : [...others, owner]
 }
 
 export class Claims {
@@ -63,7 +72,8 @@ export class Claims {
     const set = this.#sync.object
     const { whenScaled } = set.spec.persistentVolumeClaimRetentionPolicy ?? {}
     return whenScaled === "Delete" && this.#of(ordinal).some(({ claim }) =>
-      claim?.metadata.ownerReferences?.some(({ kind, name }) => kind === "Pod" && name === podName(set, ordinal)))
+      claim?.metadata.ownerReferences?.some(({ apiVersion, kind, name }) =>
+        apiVersion === "v1" && kind === "Pod" && name === podName(set, ordinal)))
   }
 
   createMissing(ordinal: number): Effect.Effect<void, ApiError | NotYet> {
