@@ -28,24 +28,39 @@ const causesSync = (set: DaemonSet, owned: ReadonlyArray<Pod>, node: Node): bool
   return hasPod ? !mayKeepRunning || (set.status.numberMisscheduled ?? 0) > 0 : shouldRun
 }
 
-/** The last sync left no work for the Nodes that it observed, and no later change of a Node has caused a sync. */
+/** The names of the work that is due with these Nodes. Work that waits for a timer has not caused a sync yet. */
+const dueWith = (
+  { at_ms, epoch_ms, now }: History,
+  set: DaemonSet,
+  nodes: ReadonlyArray<Node>
+): ReadonlyArray<string> =>
+  [...due({ ...objectsIn(now, set), nodes })]
+    .filter(({ from_ms = 0 }) => from_ms <= epoch_ms + at_ms)
+    .map(({ name }) => name)
+
+const isAboutStatus = (work: string): boolean => work === "status" || work === "availability"
+
+/**
+ * With the Nodes that the last sync observed, the status is right and the missing work is not due. No later change of a
+ * Node has caused a sync. Other work may be due with both, such as a deletion that waits for its back-off.
+ */
 const cause = (finding: Finding, history: History): boolean => {
   const set = objectOf(finding, history, "daemonsets")
   if (set === undefined) return false
-  const { at_ms, epoch_ms, now } = history
-  const owned = now.pods.by("owner", set.metadata.uid)
+  const owned = history.now.pods.by("owner", set.metadata.uid)
+  const current = history.now.nodes.all()
+  const missing = dueWith(history, set, current).filter((work) => isAboutStatus(work) === (finding.field === "status"))
   const differs = (before: Node, after: Node): boolean => !equal(runsOn(set, before), runsOn(set, after))
-  const changesSince = (seen: ReadonlyArray<Node>): ReadonlyArray<Node> =>
-    now.nodes.all().filter((node) => !seen.some((old) => old.metadata.uid === node.metadata.uid && !differs(old, node)))
-  // Work that waits for a timer has not caused a sync yet.
-  const hasWork = (nodes: ReadonlyArray<Node>): boolean =>
-    [...due({ ...objectsIn(now, set), nodes })].some(({ from_ms = 0 }) => from_ms + sync_ms <= epoch_ms + at_ms)
+  const explains = (observed: ReadonlyArray<Node>): boolean => {
+    const isObserved = (node: Node): boolean =>
+      observed.some((old) => old.metadata.uid === node.metadata.uid && !differs(old, node))
+    if (current.some((node) => !isObserved(node) && causesSync(set, owned, node))) return false
+    const earlier = dueWith(history, set, observed)
+    return !earlier.includes("status") && missing.some((work) => !earlier.includes(work))
+  }
   const atLeast = Math.max(0, ...owned.map((pod) => nodeRevisionShownBy(history, pod)))
-  const isExplained = viewsSinceLastSync(history, "daemonsets", set, sync_ms).allow(
-    { nodes: { atLeast, differs } },
-    ({ nodes }) => !hasWork(nodes.all()) && !changesSince(nodes.all()).some((node) => causesSync(set, owned, node))
-  )
-  return isExplained === true
+  const views = viewsSinceLastSync(history, "daemonsets", set, sync_ms)
+  return views.allow({ nodes: { atLeast, differs } }, ({ nodes }) => explains(nodes.all())) === true
 }
 
 export const taintNotSynced: KnownDefect = {
