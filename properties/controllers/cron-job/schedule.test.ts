@@ -52,3 +52,10 @@ it("the first time may be skipped only if the controller's clock is far enough a
   expect(violationIn(lines)).toBeUndefined()
   expect(violationIn(lines, bySecond)).toContain("it was done late")
 })
+
+it("the first Job may be late only by as much as the controller's clock is behind", () => {
+  const lines = eventsWith({ at_ms: 10_000, type: "clock.jump", machine: "cp-0", by_ms: -12_000 })
+  const bySecond = (event) => (event.type === "machine.clockJumped" ? { ...event, by_ms: -1_000 } : event)
+  expect(violationIn(lines)).toBeUndefined()
+  expect(violationIn(lines, bySecond)).toContain("it was done late")
+})
