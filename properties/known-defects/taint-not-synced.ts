@@ -65,7 +65,7 @@ const cause = (finding: Finding, history: History): boolean => {
 
 export const taintNotSynced: KnownDefect = {
   name: "taint-not-synced",
-  says: "a DaemonSet misses a change of a node, such as a NoSchedule taint or its return to a failed pod",
+  says: "a DaemonSet misses a NoSchedule taint, a deleted Node, or a Node that returns while its pod still exists",
   requires: "The change is newer than the last sync. The node lacks no pod, and may keep those that it has",
   source: "pkg/controller/daemon/daemon_controller.go syncNodeUpdate",
   upstream: "kubernetes/kubernetes#132459, fixed in part by kubernetes/kubernetes#132477",
