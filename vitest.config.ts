@@ -2,6 +2,8 @@ import { delimiter, join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config"
 import { BaseSequencer, type TestSpecification } from "vitest/node"
+import { DurationRecorder } from "./.toolchain/test-durations.ts"
+import { GateReporter, gateDirectory } from "./.toolchain/gate-files.ts"
 import { TestSummary } from "./.toolchain/test-summary.ts"
 import { type Tier, tiersIn } from "./.toolchain/test-tiers.ts"
 
@@ -34,7 +36,7 @@ const computing: Settings = {
   execArgv: computingFlags,
   testTimeout: 0,
   hookTimeout: 0,
-  setupFiles: isCi ? [".toolchain/lowest-priority.js"] : []
+  setupFiles: process.env["PLIMSOLL_PRIORITY"] === "lowest" ? [".toolchain/lowest-priority.js"] : []
 }
 
 const settings: Readonly<Record<Tier, Settings>> = {
@@ -65,7 +67,14 @@ export default defineConfig({
       extends: true,
       test: { name, include: filesOf(name), ...own }
     })),
-    reporters: [isCi ? "default" : "minimal", new TestSummary()],
+    reporters: [
+      isCi ? "default" : "minimal",
+      new TestSummary(),
+      ...(process.env["PLIMSOLL_DURATIONS"] === "update" ? [new DurationRecorder()] : []),
+      ...(gateDirectory === undefined ? [] : [new GateReporter(gateDirectory)])
+    ],
+    // A file that the gate's runner does not start has no tests.
+    ...(gateDirectory === undefined ? {} : { runner: ".toolchain/gate-runner.ts", passWithNoTests: true }),
     sequence: { sequencer: InListedOrder },
     pool: "forks",
     // By default Vitest leaves one core free, which is half of a small machine.

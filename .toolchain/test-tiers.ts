@@ -122,7 +122,7 @@ const table: ReadonlyArray<Rows> = [
       "properties/{library,api-server/answers,api-server/mutations}"
     ]
   },
-  { tier: "quick", files: ["**/*"] }
+  { tier: "quick", files: ["**/*", ".toolchain/*"] }
 ]
 
 const testsIn = (root: string, pattern: string): ReadonlyArray<string> =>
