@@ -78,7 +78,9 @@ Input beyond a limit is refused with exit code 64.
 | A file that is read whole, as by \`show\` and \`replay\` | ${mebibytes(inputLimits.wholeFile)} |
 | Nodes, operations and faults of a run | ${
   [runLimits.nodes, runLimits.operations, runLimits.faults].map(number).join("; ")} |
-| Pods of an application: the sum of replicas or \`minReplicas\`, Jobs' completions, and DaemonSets times nodes | ${
+| Nodes that a number in \`cluster.nodes\` asks for | 5,000 |
+| Steps of a scenario | ${number(runLimits.steps)} |
+| Pods of manifests and steps: all replicas or \`minReplicas\`, Jobs' completions, and DaemonSets times nodes | ${
   number(runLimits.pods)} |
 | Replicas to which a generated load scales a workload; a larger \`maxReplicas\` is accepted | ${
   number(runLimits["loaded pods"])} |
@@ -88,8 +90,11 @@ Input beyond a limit is refused with exit code 64.
   mebibytes(inputLimits.historySize)}; ${number(inputLimits.ednToken)} characters |
 | Instances of each control plane component | ${runLimits["control plane instances"]} |
 | Simulated time of one phase | ${number(runLimits["simulated days"])} days |
-| Durations and timeouts of a scenario's steps, added up | ${scenarioTime_max_h} hours |
+| Written durations and timeouts of a scenario's steps, added up; simulated time before a kubectl step | ${
+  scenarioTime_max_h} hours |
 | One evaluation of a CEL expression; in a step, the verdict is inconclusive | ${number(celCost_max)} operations |
+| Nesting of a CEL expression | 250 levels |
+| Operations of \`--bound\`; its faults | 4; 4 |
 | \`--jobs\`; shards | ${runLimits.jobs}; ${number(runLimits.shards)} |
 `
 

@@ -22,7 +22,7 @@ import { forApply, type Manifest, objectsIn } from "#properties/harness/manifest
 import { type ControllerFault, stepProblemOf } from "#properties/harness/manifests/scenario/controller-faults.ts"
 import { manifestsDigestOf } from "#properties/harness/manifests/scenario/digest.ts"
 import type { AimedStep } from "#properties/harness/manifests/scenario/effects.ts"
-import { checkLimits } from "#properties/harness/manifests/scenario/limits.ts"
+import { checkLimits, checkStepCount } from "#properties/harness/manifests/scenario/limits.ts"
 import { itemsOf, pathAt } from "#properties/harness/manifests/scenario/paths.ts"
 import { decodeStep, stepOf, type Written } from "#properties/harness/manifests/scenario/read-steps.ts"
 import { ScenarioFile } from "#properties/harness/manifests/scenario/schema.ts"
@@ -157,6 +157,16 @@ const invocationsOf = (
 ): Scenario["invocations"] => new Map(written.flatMap((step, i) =>
   step.name === "kubectl" ? [[i + 1, invocationAt(step.at, step.body, directory, namespace)] as const] : []))
 
+const hasDefaultTimeout = (step: Written, invocation: Invocation | undefined): boolean =>
+  invocation === undefined ? step.name === "wait" && step.body.timeout === undefined
+    : !["step", "flag"].includes(invocation.timers.timeout.origin)
+
+/** Finding a line reads the text before it, so each is found only when it is needed. */
+const originsAt = (at: Located, later: ReadonlyArray<ReadonlyArray<Manifest>>): Scenario["origins"] => [
+  { line: at.lineAt(["manifests"]), manifests: [] },
+  ...later.map((manifests, i) => ({ get line() { return at.lineAt(["steps", i]) }, manifests }))
+]
+
 const checkCombinations = (at: Located, steps: ReadonlyArray<Step>, { checksCluster, isSnapshot, requirements }: {
   readonly checksCluster: boolean; readonly isSnapshot: boolean; readonly requirements: ReadonlyArray<string>
 }): void => {
@@ -175,6 +185,7 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
   if (childOf(at, "apiVersion").value !== undefined) {
     throw badInputAt(at, [], `this is a manifest, not a scenario; use plimsoll check -f ${at.file}`)
   }
+  checkStepCount(childOf(at, "steps"))
   const { accepted, allProperties, cluster: described, controllerFaults, namespace = "default", only, properties,
     allow, foundWith, helm, helmTimeout = 300, kubernetes, release, requirements = [], seed = 1, set,
     skip } = decodeAt(ScenarioFile, at)
@@ -218,7 +229,8 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
   const steps = written.map((step, i) => invocations.get(i + 1)?.step ??
     stepOf(step, scope, childOf(step.at, "manifests").value === undefined ? undefined : laterObjects[i]))
   const deployed = first.map((manifest) => ({ ...manifest, object: placed(manifest.object, true, namespace) }))
-  checkLimits(childOf(at, "steps"), steps, [...deployed, ...later.flat()], topology.workers.length)
+  checkLimits(childOf(at, "steps"), steps, [...deployed, ...later.flat()], topology.workers.length,
+    (i) => hasDefaultTimeout(written[i]!, invocations.get(i + 1)))
   const checksCluster = allProperties === true || additions.allProperties === true
   checkCombinations(at, steps, { checksCluster, requirements, isSnapshot: snapshot !== undefined })
   return {
@@ -229,8 +241,7 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
     aimed: steps.map((step, i) => ({ step, mustAffect: childOf(written[i]!.at, "mustAffect").value === true })),
     ...helm === true && !versions && { forHelm: { timeout_ms: helmTimeout * 1000, manifests: first, options } },
     ...typeof helm === "object" && { application: { ...prepared.application, helm } },
-    origins: [{ line: at.lineAt(["manifests"]), manifests: [] },
-      ...later.map((manifests, i) => ({ line: at.lineAt(["steps", i]), manifests }))],
+    origins: originsAt(at, later),
     apply: !versions && !snapshot && first.length === 0 ? "the cluster starts" :
       versions?.apply ?? applyCommand(itemsOf(childOf(at, "manifests")).map((item) =>
       typeof item.value === "string" ? pathAt(item, directory) : "-"), chart),

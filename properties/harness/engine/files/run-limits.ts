@@ -8,6 +8,8 @@ export const runLimits = {
   pods: 20_000,
   /** A generated load scales a workload to about this many pods, if its autoscaler's maximum is larger. */
   "loaded pods": 1_000,
+  /** The steps of a scenario. */
+  steps: 50_000,
   operations: 500_000,
   faults: 100_000,
   /** The limit for each of etcd members, API servers, schedulers and controller managers. */
@@ -36,6 +38,7 @@ export const checkRunSize = (input: unknown, file: string): void => {
   for (const name of ["etcds", "apiServers", "schedulers", "controllerManagers"]) {
     checkLimit("control plane instances", amount(field(topology, name)), file)
   }
+  checkLimit("steps", amount(field(field(input, "script"), "steps")), file)
   checkLimit("operations", amount(field(input, "operations")), file)
   checkLimit("faults", amount(field(input, "faults")) + amount(field(input, "coreFaults")), file)
   for (const phase of ["safety_ms", "core_ms", "healed_ms"]) {

@@ -77,6 +77,8 @@ export class ScriptPlayer {
   readonly #steering: Steering | undefined
   /** How a first step that steers the deployment has ended. */
   #steeredDeployment: Ending | undefined
+  /** The index of the next `steer` or `settle` step. */
+  #nextTurning = 0
   /** In a live script, each step takes one. */
   #permits: { readonly send: () => void; readonly take: Effect.Effect<void> } | undefined
   #faults = 0
@@ -217,9 +219,14 @@ export class ScriptPlayer {
 
   /** The components stay held back from this step on if a `steer` step comes before the next `settle` step. */
   #holdFor(number: number): void {
-    const next = this.#stage.script.steps.slice(number - 1).find(({ type }) => type === "steer" || type === "settle")
-    if (next?.type === "steer") this.#steering?.hold()
-    else this.#steering?.release()
+    if (this.#steering === undefined) return
+    const { steps } = this.#stage.script
+    // The search goes on where the last one ended, because the steps may be many.
+    this.#nextTurning = Math.max(this.#nextTurning, number - 1)
+    const isTurning = ({ type }: Step): boolean => type === "steer" || type === "settle"
+    while (this.#nextTurning < steps.length && !isTurning(steps[this.#nextTurning]!)) this.#nextTurning++
+    if (steps[this.#nextTurning]?.type === "steer") this.#steering.hold()
+    else this.#steering.release()
   }
 
   #steer(step: StepOf<"steer">, number: number): Action<Result> {

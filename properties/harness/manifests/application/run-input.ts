@@ -8,6 +8,7 @@ import {
 import type { Application } from "#properties/harness/manifests/application/prepare.ts"
 import { withReadResources } from "#properties/harness/manifests/application/read-resources.ts"
 import type { Choice } from "#properties/harness/engine/check/selection.ts"
+import { runLimits } from "#properties/harness/engine/files/run-limits.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { durationOf } from "#properties/harness/engine/run/script/faults.ts"
@@ -52,9 +53,10 @@ export const runInputFor = (
   const deadline_ms = deadlineOf(application, steps)
   const undecidable = undecidableBy(application.fieldUses?.filter(isStricter) ?? [])
   // The safety phase ends with the script; this is only a bound.
-  const safety_ms = steps.reduce((sum, step) => sum + deadline_ms
+  const bound_ms = steps.reduce((sum, step) => sum + deadline_ms
     + ("by_ms" in step ? step.by_ms : "timeout_ms" in step ? step.timeout_ms ?? 0 : durationOf(step) ?? 0),
   2 * deadline_ms)
+  const safety_ms = Math.min(bound_ms, runLimits["simulated days"] * 24 * 60 * minute_ms)
   return withReadResources({ seed, topology, swarm: [], operations: [], faults: [], choices: [], safety_ms, core_ms: 0,
     healed_ms: deadline_ms, script: { objects, steps, deadline_ms, uncheckedServices, ...helm && { helm },
       ...checks, ...undecidable.length > 0 && { accepted: [...checks.accepted ?? [], ...undecidable] } } })

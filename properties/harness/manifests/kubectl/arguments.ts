@@ -2,8 +2,10 @@
 import { nearestHint } from "#properties/framework/nearest-name.ts"
 
 /** kubectl looks for a plugin if it does not know a command, or a subcommand of `create`. */
-const commands = `annotate api-resources api-versions apply autoscale certificate cordon create delete describe drain
-  events explain expose get label patch replace rollout run scale set taint uncordon version wait`.split(/\s+/)
+const commands = `annotate api-resources api-versions apply autoscale certificate cluster-info cordon create delete
+  describe drain events explain expose get label patch replace rollout run scale set taint uncordon version wait`.split(
+  /\s+/
+)
 const creatable = `clusterrole clusterrolebinding configmap cm cronjob cj deployment deploy ingress ing job namespace ns
   poddisruptionbudget pdb priorityclass pc quota resourcequota role rolebinding secret service svc serviceaccount
   sa`.split(/\s+/)
@@ -21,7 +23,9 @@ const refusedCommands = new Map([
   ...reasons(startsProgram, "diff", "kustomize", "plugin"),
   ...reasons(`${startsProgram}; use kubectl patch`, "edit"),
   ...reasons("changes the kubeconfig, which is Plimsoll's; the scenario's namespace is the default one", "config"),
-  ...reasons(hasNoRbac, "auth")
+  ...reasons(hasNoRbac, "auth", "create token"),
+  ...reasons("reads the logs of containers, and may write files; use get", "cluster-info dump"),
+  ...reasons("does not use the cluster", "alpha", "completion", "help", "kuberc", "options")
 ])
 
 const refusedFlags = new Map([
@@ -37,11 +41,16 @@ const refusedFlags = new Map([
   ...reasons("writes files", "--cache-dir", "--profile", "--profile-output"),
   ...reasons("may fetch from the network; an apply step takes a kustomization", "-k", "--kustomize"),
   ...reasons(startsProgram, "--edit"),
+  ...reasons("makes kubectl compute ages from the host's clock", "--server-print"),
   ...reasons(needsContainer, "-i", "--stdin", "--attach", "--rm", "--interactive")
 ])
 
 /** The short flags without a value. Another short flag may follow them in the same word. */
 const shortSwitches = "AhiqRtw"
+
+/** The flags of `run` and `create` that never take the next word as their value. */
+const switches = `-q -t --allow-missing-template-keys --cascade --command --dry-run --expose --force --leave-stdin-open
+  --privileged --quiet --record --save-config --show-managed-fields --tty --validate --wait`.split(/\s+/)
 
 export interface Flag {
   /** With its dashes. */
@@ -69,10 +78,14 @@ const flagsOfWord = (word: string, index: number, next: string | undefined): Rea
 }
 
 /** The words after "--" are a container's command. After a flag, "--" may be that flag's value instead. */
-const flagsIn = (args: ReadonlyArray<string>): ReadonlyArray<Flag> => {
-  const end = args.findIndex((word, index) => word === "--" && !/^(?!--command$)-[^=]*$/.test(args[index - 1] ?? ""))
-  return args.slice(0, end < 0 ? undefined : end).flatMap((word, index) => flagsOfWord(word, index, args[index + 1]))
+const flagsEndOf = (args: ReadonlyArray<string>): number => {
+  const mayTakeValue = (word = ""): boolean => /^-[^=]*$/.test(word) && !switches.includes(word)
+  const end = args.findIndex((word, index) => word === "--" && !mayTakeValue(args[index - 1]))
+  return end < 0 ? args.length : end
 }
+
+const flagsIn = (args: ReadonlyArray<string>): ReadonlyArray<Flag> =>
+  args.slice(0, flagsEndOf(args)).flatMap((word, index) => flagsOfWord(word, index, args[index + 1]))
 
 /** The words from the command on, without the flags for the namespace. */
 const commandWords = (args: ReadonlyArray<string>): ReadonlyArray<string> => {
@@ -87,13 +100,26 @@ export interface Arguments {
   readonly command: string
   readonly subcommand: string | undefined
   readonly flags: ReadonlyArray<Flag>
+  /** The position after the last word that can be a flag. */
+  readonly flagsEnd: number
   /** The values of -f. */
   readonly files: ReadonlyArray<string>
 }
 
-const checkCommand = ({ command, files, subcommand = "" }: Arguments): void => {
-  const reason = refusedCommands.get(command)
-  if (reason !== undefined) throw new Error(`kubectl ${command} ${reason}`)
+export const lastFlag = ({ flags }: Arguments, ...names: ReadonlyArray<string>): Flag | undefined =>
+  flags.findLast(({ name }) => names.includes(name))
+
+/** For a flag that is true or false. */
+export const isSet = (read: Arguments, ...names: ReadonlyArray<string>): boolean => {
+  const flag = lastFlag(read, ...names)
+  return flag !== undefined && !(flag.isJoined && /^(?:0|f|false)$/i.test(flag.value ?? ""))
+}
+
+const checkCommand = ({ command, files, subcommand = "" }: Arguments, args: ReadonlyArray<string>): void => {
+  // Flags may stand before "dump".
+  const second = command === "cluster-info" && args.includes("dump") ? "dump" : subcommand
+  const refused = [command, `${command} ${second}`].find((words) => refusedCommands.has(words))
+  if (refused !== undefined) throw new Error(`kubectl ${refused} ${refusedCommands.get(refused)}`)
   if (command === "" || command.startsWith("-")) throw new Error("the line must begin with a command, such as get")
   if (!commands.includes(command)) {
     throw new Error(
@@ -111,10 +137,10 @@ export const readArguments = (args: ReadonlyArray<string>): Arguments => {
   const flags = flagsIn(args)
   const [command = "", subcommand] = commandWords(args)
   const files = flags.flatMap(({ name, value }) => (name === "-f" || name === "--filename" ? (value ?? []) : []))
-  const read = { command, subcommand, flags, files }
+  const read = { command, subcommand, flags, flagsEnd: flagsEndOf(args), files }
   const refused = refusedCommands.has(command) ? undefined : flags.find(({ name }) => refusedFlags.has(name))
   if (refused !== undefined) throw new Error(`${refused.name} ${refusedFlags.get(refused.name)}`)
-  checkCommand(read)
+  checkCommand(read, args)
   if (command === "apply" && args.includes("edit-last-applied")) throw new Error(`edit-last-applied ${startsProgram}`)
   if (files.some((file) => /https?:\/\//i.test(file))) throw new Error("a step fetches no URL; download the file first")
   return read

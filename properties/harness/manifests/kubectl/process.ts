@@ -2,27 +2,28 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { Effect, type Scope } from "effect"
 import type { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { childProcess } from "#properties/harness/engine/processes/child.ts"
+import { childProcess, type ExitStatus } from "#properties/harness/engine/processes/child.ts"
 import type { Invocation } from "#properties/harness/manifests/kubectl/invocation.ts"
 
 export interface KubectlProcess {
   /** Its standard output and its standard error so far. */
   readonly output: () => string
+  /** True if it has printed more than `output` keeps. */
+  readonly isOutputCut: () => boolean
   /** Undefined while it runs. */
-  readonly exitCode: () => number | undefined
-  /** True if one of its threads works, or waits for a core. Only Linux tells that. */
+  readonly exit: () => ExitStatus | undefined
+  /** True if one of its threads works, waits for a core, or is suspended. Only Linux tells that. */
   readonly isBusy: () => boolean
 }
 
 const output_max = 4 * 1024 * 1024
-const killedCode = 137
 
 /** kubectl may be a script that starts the real one. */
 const hasBusyThread = (pid: number | string): boolean => {
   try {
     return readdirSync(`/proc/${pid}/task`).some((thread) => {
       const read = (file: string): string => readFileSync(`/proc/${pid}/task/${thread}/${file}`, "utf8")
-      return /\) [RD] /.test(read("stat")) || (read("children").match(/\d+/g) ?? []).some(hasBusyThread)
+      return /\) [RDT] /.test(read("stat")) || (read("children").match(/\d+/g) ?? []).some(hasBusyThread)
     })
   } catch {
     // The process has ended, or the system has no such files.
@@ -32,13 +33,13 @@ const hasBusyThread = (pid: number | string): boolean => {
 
 /** The user's kuberc could add flags. Closing the scope ends the process. */
 export const startKubectl = (
-  { args, directory, stdin }: Invocation,
+  { directory, stdin, timers }: Invocation,
   kubeconfig: string,
   cache: string
 ): Effect.Effect<KubectlProcess, BadInput, Scope.Scope> =>
   Effect.gen(function* () {
     const variables = { KUBERC: "off", KUBECTL_KUBERC: "false", KUBECACHEDIR: cache }
-    const command = ["kubectl", ...args]
+    const command = ["kubectl", ...timers.args]
     const { process } = yield* childProcess({
       command,
       kubeconfig,
@@ -48,7 +49,7 @@ export const startKubectl = (
       isGroup: false
     })
     let output = ""
-    let exitCode: number | undefined
+    let exit: ExitStatus | undefined
     for (const stream of [process.stdout!, process.stderr!]) {
       stream.setEncoding("utf8").on("data", (text: string) => {
         if (output.length < output_max) output += text
@@ -56,6 +57,11 @@ export const startKubectl = (
     }
     // Most commands do not read their input.
     process.stdin!.on("error", () => {}).end(stdin)
-    process.once("close", (code) => void (exitCode = code ?? killedCode))
-    return { output: () => output, exitCode: () => exitCode, isBusy: () => hasBusyThread(process.pid!) }
+    process.once("close", (code, signal) => void (exit = { code, signal }))
+    return {
+      output: () => output,
+      isOutputCut: () => output.length >= output_max,
+      exit: () => exit,
+      isBusy: () => hasBusyThread(process.pid!)
+    }
   })

@@ -6,6 +6,7 @@ import { join } from "node:path"
 import { afterAll, expect, it, vi } from "vitest"
 import { readArguments } from "#properties/harness/manifests/kubectl/arguments.ts"
 import { wordsOf } from "#properties/harness/manifests/kubectl/words.ts"
+import { readScenario } from "#properties/harness/manifests/scenario.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 
 const directory = newDirectory()
@@ -42,6 +43,10 @@ it.each([
   ["neat get pods", "runs no plugin"],
   ["create widget a", "runs no plugin"],
   ["scal deployment/web", 'the nearest command is "scale"'],
+  ["create token default", "kubectl create token needs RBAC"],
+  ["cluster-info --output-directory=a dump", "cluster-info dump reads the logs"],
+  ["completion bash", "does not use the cluster"],
+  ["get pods --server-print=false", "host's clock"],
   ["proxy", "opens a port"],
   ["port-forward pod/a 80", "opens a port"],
   ["edit pod/a", "starts another program"],
@@ -72,10 +77,33 @@ it.each([
     "run a --image=b --command -- sh -s '$x; y' # why",
     ["run", "a", "--image=b", "--command", "--", "sh", "-s", "$x; y"]
   ],
+  ["run a --privileged -- nc -k", ["run", "a", "--privileged", "--", "nc", "-k"]],
+  ["cluster-info", ["cluster-info"]],
   ['annotate pod a \\\n  b="c \\"d\\""', ["annotate", "pod", "a", 'b=c "d"']]
 ])("accepts %s", (line, words) => {
   expect(wordsOf(line)).toEqual(words)
   expect(() => readArguments(words)).not.toThrow()
+})
+
+it("refuses too many steps before it decodes them", async () => {
+  const file = join(directory, "long.json")
+  writeFileSync(file, JSON.stringify({ steps: Array(50_001).fill("no step") }))
+  expect(await inProcess("run", file)).toMatchObject({
+    status: 64,
+    stderr: expect.stringContaining("50,001 steps exceed the limit of 50,000")
+  })
+})
+
+it("counts only the timeouts of wait steps that are written", () => {
+  const read = (fields) => {
+    const file = join(directory, "waits.json")
+    const manifests = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" } }
+    const steps = Array(900).fill({ wait: { target: "configmap/a", for: "create", ...fields } })
+    writeFileSync(file, JSON.stringify({ manifests, steps }))
+    return readScenario(file)
+  }
+  expect(read({}).steps).toHaveLength(900)
+  expect(() => read({ timeout: "5m" })).toThrow("72h")
 })
 
 it("says that kubectl is missing", async () => {

@@ -86,8 +86,8 @@ export const unfinished = (lines: ReadonlyArray<Line>, { file, origins, steps }:
   const end = lines.findIndex(({ event }) => event.type === "phase.began" && event.phase === "healed")
   // A fault with `atWrite` begins out of turn.
   const inTurn = [...steps.keys()].filter((index) => !isArmed(steps[index]!)).map((index) => index + 1)
-  const events = lines.slice(0, end)
-    .filter(({ chart, entity }) => chart === "run.step" && (entity === "0" || inTurn.includes(Number(entity))))
+  const numbers = new Set([0, ...inTurn])
+  const events = lines.slice(0, end).filter(({ chart, entity }) => chart === "run.step" && numbers.has(Number(entity)))
   const last = Number(events.findLast(({ event }) => event.type === "step.began")?.entity ?? 0)
   const hasReturned = mayGoOn.has(steps[last - 1]?.type ?? "")
     || events.some(({ entity, event }) => event.type === "step.ended" && Number(entity) === last)
@@ -213,8 +213,14 @@ export const playScenario = async (scenario: Scenario, options: PlayOptions): Pr
   for (let seed = first; outcomes.length < seeds; seed++) {
     progress?.(outcomes.length / seeds, `seed ${seed}`)
     const planned = withSimpleControlPlane(runInputFor(application, steps, seed, checks), checked.choice)
-    const given = await options.playOnKubernetes?.(planned, scriptChecks(planned.script!, checked.choice))
-      ?? await withKubectlRecorded(planned, scenario, { notes: clientNotes, signal })
+    const onKubernetes = await options.playOnKubernetes?.(planned, scriptChecks(planned.script!, checked.choice))
+    const { input: given, undecided } = onKubernetes !== undefined ? { input: onKubernetes }
+      : await withKubectlRecorded(planned, scenario, { notes: clientNotes, signal })
+    if (undecided !== undefined) {
+      const { outcome } = await attempted(given, checked.choice, AbortSignal.abort())
+      outcomes.push({ ...outcome, violations: [], undecided: [undecided] })
+      break
+    }
     const traceIfLast = (): HeldTrace | undefined =>
       options.keepsTrace === true && outcomes.length === seeds - 1 ? new HeldTrace() : undefined
     let held = traceIfLast()
@@ -239,7 +245,8 @@ export const playScenario = async (scenario: Scenario, options: PlayOptions): Pr
       if (options.playOnKubernetes !== undefined) return { ...played(), ...saved }
       const found = await withVerifiedRemedy(saved.found!, scenario, async (remedied) => {
         const changed = withSimpleControlPlane(runInputFor(remedied.application, remedied.steps, seed, checks), choice)
-        return (await attempted(await withKubectlRecorded(changed, scenario, { signal }), choice, signal)).outcome
+        const again = await withKubectlRecorded(changed, scenario, { signal })
+        return (await attempted(again.input, choice, again.undecided ? AbortSignal.abort() : signal)).outcome
       })
       const script = options.keepsTrace === true
         ? writeReproduction({ broken: found.broken, input, lines, isGenerated: false }, found.trace, out) : undefined

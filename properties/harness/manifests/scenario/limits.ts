@@ -3,6 +3,7 @@ import type { Step } from "#model/events/steps.ts"
 import { apiVersionOf } from "#model/kinds.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
 import { badInputAt, type Located } from "#properties/harness/engine/files/documents.ts"
+import { checkLimit } from "#properties/harness/engine/files/run-limits.ts"
 import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
 import { checkPods } from "#properties/harness/engine/objects/pod-limit.ts"
 import { durationOf } from "#properties/harness/engine/run/script/faults.ts"
@@ -16,10 +17,14 @@ const blocking_ms = (step: Step): number => {
   return "timeout_ms" in step ? (step.timeout_ms ?? 0) : 0
 }
 
-const checkTime = (at: Located, steps: ReadonlyArray<Step>): void => {
+/** True if the step with this index has a timeout that does not count, such as one that the user did not write. */
+type IsUncounted = (index: number) => boolean
+
+const checkTime = (at: Located, steps: ReadonlyArray<Step>, isUncounted: IsUncounted): void => {
   let now_ms = 0
   let end_ms = 0
   for (const [index, step] of steps.entries()) {
+    if (isUncounted(index)) continue
     now_ms = step.type === "settle" ? end_ms : now_ms + blocking_ms(step)
     end_ms = Math.max(end_ms, now_ms + (durationOf(step) ?? 0))
     if (end_ms <= scenarioTime_max_h * hour_ms) continue
@@ -53,13 +58,19 @@ const changesAsManifests = (at: Located, step: Step, index: number): Parameters<
   }))
 }
 
+/** `at` is the list of steps. Call it before they are decoded, which takes long for a huge list. Throws BadInput. */
+export const checkStepCount = ({ file, value }: Located): void =>
+  checkLimit("steps", Array.isArray(value) ? value.length : 0, file)
+
 /** `at` is the list of steps, and `manifests` includes those of the `apply` steps. Throws BadInput. */
 export const checkLimits = (
   at: Located,
   steps: ReadonlyArray<Step>,
   manifests: ReadonlyArray<Manifest>,
-  nodes: number
+  nodes: number,
+  isUncounted: IsUncounted
 ): void => {
-  checkTime(at, steps)
+  checkLimit("steps", steps.length, at.file)
+  checkTime(at, steps, isUncounted)
   checkPods([...manifests, ...steps.flatMap((step, index) => changesAsManifests(at, step, index))], nodes)
 }

@@ -185,7 +185,8 @@ export class Session {
     const { aimed, application, origins } = this.#scenario
     const steps = [...this.#scenario.steps, step]
     const at = this.located(step)
-    checkLimits(at, steps, manifests, this.topology.workers.length)
+    const isPastWait = (index: number): boolean => steps[index]!.type === "wait" && index < steps.length - 1
+    checkLimits(at, steps, manifests, this.topology.workers.length, isPastWait)
     knownSecrets.add(step)
     this.#input = { ...this.#inputWith(steps, this.#input.script!.deadlines_ms!), topology: this.topology }
     const applied = manifests.map(({ object }) => object)
