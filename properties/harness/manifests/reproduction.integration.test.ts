@@ -1,8 +1,9 @@
 /** The scripts of counterexamples, with the real kubectl against `serve`. */
-import { spawnSync } from "node:child_process"
+import { spawn, spawnSync } from "node:child_process"
+import { once } from "node:events"
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { delimiter, dirname, join } from "node:path"
-import { afterAll, expect, it } from "vitest"
+import { afterAll, expect, it, onTestFinished } from "vitest"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { startServe } from "#properties/testing/served-process.ts"
@@ -20,7 +21,7 @@ const findingOf = async (scenario) => {
   return JSON.parse(stdout).report.findings[0]
 }
 const serveFor = (script, ...flags) => startServe("--cluster", join(dirname(script), "cluster.yaml"), ...flags)
-const play = (script, { env }, input = "", args = ["plimsoll"]) =>
+const play = (script, { env }, input = "", args = ["plimsoll", "--allow-cluster-wide"]) =>
   spawnSync("sh", [script, ...args], {
     env: { ...env, PATH: directory + delimiter + env.PATH },
     cwd: directory,
@@ -67,6 +68,10 @@ it("finds nodes and generated names, pauses for a fault, and keeps a user's text
   const session = await serveFor(script)
   const kubectl = (...args) => spawnSync("kubectl", args, { env: session.env, encoding: "utf8" }).stdout
   expect(play(script, session, "", [])).toMatchObject({ status: 64, stderr: expect.stringContaining("CONTEXT") })
+  expect(play(script, session, "", ["plimsoll"])).toMatchObject({
+    status: 64,
+    stderr: expect.stringContaining("PriorityClass high can make a pod preempt others")
+  })
   expect(kubectl("get", "deployments", "-A", "-o", "name")).toBe("")
 
   const { status, stderr, stdout } = play(script, session, "\n\n")
@@ -100,10 +105,128 @@ it("keeps the namespaces of a case that is about them, and a script that the use
   const steps = [{ expect: { select: { kind: "ConfigMap", name: "c" }, that: "size(objects) == 1" } }]
   writeFileSync(scenario, JSON.stringify({ cluster: { nodes: 1 }, manifests, steps }))
   const { script } = await findingOf(scenario)
-  expect(readFileSync(script, "utf8")).not.toContain("create namespace")
+  expect(readFileSync(script, "utf8")).toContain("require_new namespace/a namespace/b")
   expect(readFileSync(join(dirname(script), "step-1.yaml"), "utf8")).toContain("namespace: b")
   expect((await findingOf(scenario)).script).toBe(script)
   writeFileSync(script, "edited")
   expect((await findingOf(scenario)).script).not.toBe(script)
   expect(readFileSync(script, "utf8")).toBe("edited")
+})
+
+const templateOf = (app, restartPolicy) => ({
+  metadata: { labels: { app } },
+  spec: { restartPolicy, containers: [{ name: "main", image: "web:1" }] }
+})
+const deployment = (name, replicas) => ({
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { name },
+  spec: { replicas, selector: { matchLabels: { app: name } }, template: templateOf(name) }
+})
+const rbac = (kind, name, fields) => ({
+  apiVersion: "rbac.authorization.k8s.io/v1",
+  kind,
+  metadata: { name },
+  ...fields
+})
+
+/** Serves the cluster of a scenario that fails after these steps. */
+const reproduce = async (name, nodes, manifests, steps) => {
+  const scenario = join(directory, `${name}.yaml`)
+  const failure = { expect: { select: { kind: "Node" }, that: "false" } }
+  writeFileSync(scenario, JSON.stringify({ cluster: { nodes }, manifests, steps: [...steps, failure] }))
+  const { script } = await findingOf(scenario)
+  const session = await serveFor(script)
+  const kubectl = (line) => spawnSync("kubectl", line.split(" "), { env: session.env, encoding: "utf8" }).stdout
+  return { kubectl, script, session }
+}
+
+it("stops at a name that is taken, and otherwise applies a definition before its object", async () => {
+  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }]
+  const manifests = [
+    {
+      apiVersion: "apiextensions.k8s.io/v1",
+      kind: "CustomResourceDefinition",
+      metadata: { name: "notes.example.com" },
+      spec: { group: "example.com", scope: "Namespaced", names: { kind: "Note", plural: "notes" }, versions }
+    },
+    { apiVersion: "example.com/v1", kind: "Note", metadata: { name: "first" } },
+    rbac("ClusterRole", "shop-reader", { rules: [{ apiGroups: [""], resources: ["pods"], verbs: ["get"] }] })
+  ]
+  const { kubectl, script, session } = await reproduce("taken", 1, manifests, [])
+  kubectl("create clusterrole shop-reader --verb list --resource configmaps")
+  expect(play(script, session, "", ["plimsoll"])).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("exist already")
+  })
+  expect(kubectl("get clusterrole shop-reader -o jsonpath={.rules[0].resources}")).toBe('["configmaps"]')
+  expect(kubectl("get namespaces,crds -o name")).not.toMatch(/plimsoll-|notes/)
+
+  kubectl("delete clusterrole shop-reader")
+  const { status, stderr, stdout } = play(script, session, "", ["plimsoll"])
+  expect(status, stdout + stderr).toBe(0)
+  expect(kubectl("get notes -A -o name")).toBe("note.example.com/first\n")
+  expect(stdout).toMatch(/delete --ignore-not-found namespace\/plimsoll-\S+ \S+\/notes.example.com \S+\/shop-reader\n/)
+})
+
+it("deletes and evicts only its own pods, runs a Job again, and restores two different nodes", async () => {
+  const binding = rbac("RoleBinding", "web", {
+    roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "view" },
+    subjects: [{ kind: "ServiceAccount", name: "default", namespace: "default" }]
+  })
+  const job = {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { name: "load" },
+    spec: { template: templateOf("load", "Never") }
+  }
+  const { kubectl, script, session } = await reproduce(
+    "own",
+    2,
+    [deployment("web", 2), binding, job],
+    [
+      { avoid: "node-a1" },
+      { avoid: "node-b1" },
+      { deletePod: "deployment/web" },
+      { apply: { recreate: "job/load" } },
+      { drain: { node: "node-a1", keepCordoned: true } }
+    ]
+  )
+  for (const node of ["a1", "b1"])
+    kubectl(`run web-${node} --image web:1 --overrides {"spec":{"nodeName":"node-${node}"}}`)
+  const usersPods = () => kubectl("get pods -o jsonpath={.items[*].metadata['uid','deletionTimestamp']}")
+  const before = usersPods()
+  expect(before.split(" ")).toHaveLength(2)
+  const { status, stderr, stdout } = play(script, session)
+  expect(status, stdout + stderr).toBe(0)
+  expect(usersPods()).toBe(before)
+  expect(stdout).toMatch(/^pod "web-\w+-\w+" deleted/m)
+  expect(stdout).toMatch(/^evicting pod plimsoll-\S+\/web-/m)
+  expect(stdout.match(/^job.batch\/load created/gm)).toHaveLength(2)
+  expect(new Set(stdout.match(/^node\/\S+ tainted/gm)).size).toBe(2)
+  expect(kubectl("get rolebindings -A -o jsonpath={..subjects[*].namespace}")).toMatch(/\bplimsoll-/)
+  expect(kubectl("get nodes -o jsonpath={.items[*].spec['taints','unschedulable']}")).toBe("")
+})
+
+it("Ctrl-C ends a drain in the background, and uncordons its node", async () => {
+  const budget = {
+    apiVersion: "policy/v1",
+    kind: "PodDisruptionBudget",
+    metadata: { name: "web" },
+    spec: { minAvailable: 1, selector: { matchLabels: { app: "web" } } }
+  }
+  const steps = [{ drain: { node: "node-a1", background: true } }, { loseRegistry: {} }, { advance: "10m" }]
+  const { kubectl, script, session } = await reproduce("interrupted", 1, [deployment("web", 1), budget], steps)
+  const env = { ...session.env, PATH: directory + delimiter + session.env.PATH }
+  // The script waits at the pause of the fault. A terminal signals the whole process group.
+  const child = spawn("sh", [script, "plimsoll", "--allow-cluster-wide"], { env, detached: true })
+  onTestFinished(() => child.kill("SIGKILL"))
+  let stderr = ""
+  child.stdout.resume()
+  child.stderr.on("data", (text) => (stderr += text))
+  await expect.poll(() => stderr, { timeout: 120_000 }).toContain("disruption budget")
+  process.kill(-child.pid, "SIGINT")
+  expect(await once(child, "close")).toEqual([130, null])
+  expect(() => process.kill(-child.pid, 0)).toThrow("ESRCH")
+  expect(kubectl("get nodes -o jsonpath={.items[*].spec.unschedulable}")).toBe("")
 })

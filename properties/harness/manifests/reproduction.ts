@@ -32,17 +32,20 @@ const margin_s = 20
 /** A user's text as one line, which can end neither a comment nor a word. */
 const oneLine = (text: string): string => escapeControls(knownSecrets.mask(text).replaceAll(/\s+/g, " "))
 
+const listed = (items: ReadonlyArray<string>): string => items.map((item) => shellWord(`- ${oneLine(item)}`)).join(" ")
+
+/** Every check comes before the first write. */
 const openingLines = ({ input }: Reproduced, setting: Setting): ReadonlyArray<string> => {
-  const checks = setting.fileArguments.map((argumentsFor) => `require_new ${argumentsFor("get")}`)
+  const { images, namespaces, newNames, reach } = setting
   const nodes = input.topology.workers.length
-  const note = `say "The simulated cluster had ${nodes} worker${nodes === 1 ? "" : "s"}; see $directory/cluster.yaml."`
-  if (!setting.hasOwnNamespace) return [note, ...checks]
+  const differences = [...setting.differences, ...namespaces.differences, ...images.differences]
   return [
-    note,
-    'namespace="plimsoll-$(date +%s)-$$"',
-    ...checks,
-    'k create namespace "$namespace"',
-    'k -n "$namespace" create serviceaccount default 2>/dev/null || true'
+    ...(reach.size === 0 ? [] : [`require_consent ${listed([...reach])}`]),
+    ...(newNames.length === 0 ? [] : [`require_new ${newNames.join(" ")}`]),
+    `say "The simulated cluster had ${nodes} worker${nodes === 1 ? "" : "s"}; see $directory/cluster.yaml."`,
+    ...(differences.length === 0 ? [] : [`say "The script differs from the simulation:" ${listed(differences)}`]),
+    ...namespaces.naming,
+    ...namespaces.creation
   ]
 }
 
@@ -56,22 +59,14 @@ const clockLines = ({ broken, input, lines }: Reproduced): ReadonlyArray<string>
 const closingLines = (reproduced: Reproduced, setting: Setting): ReadonlyArray<string> => {
   const { broken, input, lines } = reproduced
   const gets = fieldCommands(broken, input.script!, lines, setting)
-  const command = (words: string): string => `"  kubectl --context '$context' ${words}"`
-  const removals = [
-    ...setting.fileArguments.map((argumentsFor) => argumentsFor("delete --ignore-not-found").replaceAll('"', "'")),
-    ...(setting.hasOwnNamespace ? ["delete namespace $namespace"] : [])
-  ]
-  const nodes = setting.chosenNodes.length === 0 ? [] : ["say 'Its nodes may still be cordoned, tainted or labelled.'"]
   return [
     ...clockLines(reproduced),
     "",
     "fields() {",
-    ...(gets.length === 0 ? [`k get all -n ${setting.namespace(setting.namespaces[0] ?? "")}`] : gets).map(
+    ...(gets.length === 0 ? [`k get all -n ${setting.namespace(setting.namespaces.names[0] ?? "")}`] : gets).map(
       (get) => `  ${get}`
     ),
     "}",
-    `say "" "The script leaves its objects in place. To remove them:" ${removals.map(command).join(" ")}`,
-    ...nodes,
     `say "" ${shellWord(`In the simulation, ${oneLine(broken.id)} was violated now: ${oneLine(broken.message)}`)}`,
     "fields",
     `say "" "A real cluster may be slower."`,

@@ -1,8 +1,7 @@
-/** Translates the names of a simulated run for a script: its namespace, its nodes and its generated names. */
-import { stringify } from "yaml"
+/** Translates the names of a simulated run for a script: its namespaces, its nodes and its generated names. */
 import type { Line } from "#model/events.ts"
 import type { ScriptObject, Step, StepOf, Target } from "#model/events/steps.ts"
-import { isCustom } from "#model/kinds/catalogue.ts"
+import { isCustom, isDefinition, locate } from "#model/kinds/catalogue.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
 import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
@@ -14,6 +13,8 @@ import { StandIns } from "#properties/harness/engine/secrets/stand-ins.ts"
 import { isSecretObject, mapChildren } from "#properties/harness/engine/secrets/values.ts"
 import { shellWord } from "#properties/harness/engine/shell-word.ts"
 import { StandInImages } from "#properties/harness/manifests/reproduction/containers.ts"
+import { Namespaces } from "#properties/harness/manifests/reproduction/namespaces.ts"
+import { reachOf } from "#properties/harness/manifests/reproduction/reach.ts"
 
 const objectsOf = (step: Step): ReadonlyArray<ScriptObject> => (step.type === "apply" ? (step.objects ?? []) : [])
 
@@ -21,25 +22,41 @@ const objectsOf = (step: Step): ReadonlyArray<ScriptObject> => (step.type === "a
 const isSuppliedClass = (object: ScriptObject): boolean =>
   object["provisioner"] === driver && Object(fieldOf(object, "metadata.annotations"))[defaultClassAnnotation] === "true"
 
-/** True if the object or patch refers to namespaces, other than by being in one. */
-const refersToNamespaces = (value: object): boolean => {
-  const { metadata: _metadata, ...fields } = value as Partial<ScriptObject>
-  return /"(?:namespace|namespaces|namespaceSelector)":/.test(JSON.stringify(fields))
+/** kubectl's name for the object's kind, with its group. */
+const typeOf = ({ apiVersion, kind }: ScriptObject): string =>
+  [kind.toLowerCase(), ...apiVersion.split("/").slice(0, -1)].join(".")
+
+const nameOf = (object: ScriptObject): string => `${typeOf(object)}/${object.metadata.name}`
+
+/** The kind and the name by which a script finds this pod, or another one of its workload. */
+const workloadOf = ({ metadata }: Pod): readonly [kind: string, name: string] => {
+  const [owner] = metadata.ownerReferences ?? []
+  if (owner === undefined || owner.kind === "StatefulSet") return ["Pod", metadata.name]
+  const hash = metadata.labels?.["pod-template-hash"]
+  if (owner.kind === "ReplicaSet" && hash !== undefined) return ["Deployment", owner.name.slice(0, -hash.length - 1)]
+  const [, cronJob] = /^(.+)-\d{8}$/.exec(owner.name) ?? []
+  return owner.kind === "Job" && cronJob !== undefined ? ["CronJob", cronJob] : [owner.kind, owner.name]
 }
 
 export class Setting {
   readonly images: StandInImages
-  /** The namespaces of the simulated run. */
-  readonly namespaces: ReadonlyArray<string>
-  /** True if the script's own namespace replaces the only one of the run. */
-  readonly hasOwnNamespace: boolean
+  readonly namespaces: Namespaces
+  /** What the script does beyond its own objects, and therefore only with consent. */
+  readonly reach = new Set<string>()
+  /** What the script cannot do as the scenario did. */
+  readonly differences = new Set<string>()
+  /** True once a step has applied more than definitions and namespaces. */
+  isInstalled = false
+  /** The number of drains so far. */
+  drains = 0
   /** The manifests, by file name. */
   readonly files = new Map<string, string>()
-  /** The arguments with which kubectl reads each of those files. */
-  readonly fileArguments: Array<(verb: string) => string> = []
   /** The files never have the values of Secrets, even if the trace has them. */
   readonly #standIns = new StandIns()
   readonly #workers: ReadonlyArray<string>
+  readonly #definitions: ReadonlyArray<ScriptObject>
+  /** The cluster-scoped objects that the steps so far have applied, by `nameOf`. */
+  readonly #created = new Map<string, ScriptObject>()
   readonly #lines: ReadonlyArray<Line>
   /** The variable of each node that the script has chosen so far. */
   readonly #nodes = new Map<string, string>()
@@ -49,24 +66,29 @@ export class Setting {
     const { objects: first, steps } = script!
     const objects = [...first, ...steps.flatMap(objectsOf)]
     const targets = steps.flatMap((step) => ("target" in step ? [step.target] : []))
-    const named = [...objects.map(({ metadata }) => metadata), ...targets].map(({ namespace }) => namespace ?? "")
-    this.namespaces = [...new Set(named)].filter((name) => name !== "")
     const patches = steps.flatMap((step) => (step.type === "patch" ? [step.patch] : []))
-    const isPlainHome = ({ metadata }: ScriptObject): boolean =>
-      metadata.name === this.namespaces[0] && Object.keys(metadata).length === 1
-    this.hasOwnNamespace =
-      this.namespaces.length <= 1 &&
-      objects.every((object) => object.kind !== "Namespace" || isPlainHome(object)) &&
-      targets.every(({ kind }) => kind !== "Namespace") &&
-      ![...objects, ...patches].some(refersToNamespaces)
+    this.namespaces = new Namespaces(objects, targets, patches)
+    this.#definitions = objects.filter(isDefinition)
     this.images = new StandInImages(topology.programs ?? [], isGenerated)
     this.#workers = topology.workers.map(({ name }) => name)
     this.#lines = lines
   }
 
-  /** As words of the shell: the nodes that the script has chosen. */
-  get chosenNodes(): ReadonlyArray<string> {
-    return [...this.#nodes.values()].map((variable) => `"$${variable}"`)
+  /** As words of the shell: the cluster-scoped objects that must not exist before the script. */
+  get newNames(): ReadonlyArray<string> {
+    const { names, variables } = this.namespaces
+    // No object of a kind exists while its definition is new.
+    const isOfOwnKind = ({ apiVersion, kind }: ScriptObject): boolean =>
+      locate(apiVersion, kind) === undefined && locate(apiVersion, kind, this.#definitions) !== undefined
+    const objects = [...this.#created.values()].filter((object) => !isOfOwnKind(object)).map(nameOf)
+    const namespaces = names.filter((name) => !variables.has(name)).map((name) => `namespace/${name}`)
+    return [...new Set([...namespaces, ...objects])].map(shellWord)
+  }
+
+  /** The manifests of a case with one namespace name none, and kubectl gets this flag. */
+  get homeFlag(): string {
+    const { names } = this.namespaces
+    return names.length === 1 ? `-n ${this.namespace(names[0]!)} ` : ""
   }
 
   /** The commands that choose the nodes which have been asked for since the last call. */
@@ -76,20 +98,20 @@ export class Setting {
 
   /** As a word of the shell. */
   namespace(name: string): string {
-    return this.hasOwnNamespace ? '"$namespace"' : shellWord(name || "default")
+    return this.namespaces.word(name)
   }
 
-  /** The name of the variable. A node that has pods at the event `seq` is found by one of them. */
+  /** The name of the variable. A node that has pods at the event `seq` is found by one of them. No two get one node. */
   node(name: string, seq: number): string {
     const known = this.#nodes.get(name)
     if (known !== undefined) return known
     const variable = `node_${this.#nodes.size + 1}`
     const pod = this.#podOn(name, seq)
-    const prefix = pod && shellWord(pod.metadata.generateName?.replace(/-\w{8,10}-$/, "-") ?? pod.metadata.name)
-    const command =
+    const lookUp =
       pod === undefined
-        ? ["other_node", ...this.chosenNodes].join(" ")
-        : `first ${this.namespace(pod.metadata.namespace)} pods ${prefix} .spec.nodeName`
+        ? ["empty_node"]
+        : ["node_of", this.namespace(pod.metadata.namespace), ...workloadOf(pod).map(shellWord)]
+    const command = [...lookUp, ...[...this.#nodes.values()].map((chosen) => `"$${chosen}"`)].join(" ")
     this.#choices.push(`${variable}=$(${command})`, `say "$${variable} stands for "${shellWord(name)}`)
     this.#nodes.set(name, variable)
     return variable
@@ -99,11 +121,20 @@ export class Setting {
     return this.#workers.includes(name)
   }
 
-  /** kubectl's arguments for the object, with its namespace. A generated name is looked up first. */
-  target({ kind, name, namespace, resource }: Target, seq: number): string {
+  /**
+   * kubectl's arguments for the object, with its namespace. A generated name is looked up first. Returns undefined for
+   * a cluster-scoped object that is neither a worker nor the script's own.
+   */
+  target({ kind, name, namespace, resource }: Target, seq: number): string | undefined {
     const type = shellWord(isCustom(resource) ? resource : kind.toLowerCase())
-    const home = namespace === "" ? "" : ` -n ${this.namespace(namespace)}`
     if (kind === "Node" && this.isWorker(name)) return `node "$${this.node(name, seq)}"`
+    if (kind === "Namespace" && this.namespaces.names.includes(name)) return `namespace ${this.namespace(name)}`
+    if (namespace === "") {
+      const names = [...this.#created.values()].filter((one) => one.kind === kind).map((one) => one.metadata.name)
+      const own = names.sort().find((one) => (name.endsWith("*") ? one.startsWith(name.slice(0, -1)) : one === name))
+      return own && `${type} ${shellWord(own)}`
+    }
+    const home = ` -n ${this.namespace(namespace)}`
     if (!name.endsWith("*")) return `${type} ${shellWord(name)}${home}`
     this.#choices.push(`name=$(first ${this.namespace(namespace)} ${type} ${shellWord(name.slice(0, -1))})`)
     return `${type} "$name"${home}`
@@ -112,32 +143,44 @@ export class Setting {
   /** The patch as a word of the shell. */
   patch({ patch: given, target }: StepOf<"patch">, seq: number): string {
     const patch = target.resource === "secrets" ? this.#standIns.applyTo(given) : this.images.inValue(given)
-    const text = shellWord(JSON.stringify(this.#withPlaceholders(patch, seq)))
-    return text.replaceAll(/PLIMSOLL_(node_\d+)_/g, `'"$$$1"'`)
+    const text = shellWord(JSON.stringify(this.#withPlaceholders(this.namespaces.withPlaceholders(patch), seq)))
+    return text.replaceAll(/PLIMSOLL_((?:node|namespace)_\d+)_/g, `'"$$$1"'`)
   }
 
-  /** Writes the objects to a file. Returns the command that applies it, unless a real cluster needs none of them. */
-  apply(given: ReadonlyArray<ScriptObject>, file: string, seq: number): string | undefined {
-    const objects = given
-      .filter((object) => !isSuppliedClass(object) && !(this.hasOwnNamespace && object.kind === "Namespace"))
-      .map((object) => {
-        const { namespace: _namespace, ...metadata } = object.metadata
-        const placed = this.hasOwnNamespace ? { ...object, metadata } : object
-        return this.#withPlaceholders(
-          isSecretObject(placed) ? this.#standIns.applyTo(placed) : this.images.inObject(placed),
-          seq
-        )
-      })
-    if (objects.length === 0) return undefined
-    const options = { aliasDuplicateObjects: false, compat: "yaml-1.1", lineWidth: 0 } as const
-    const text = objects.map((object) => stringify(object, options)).join("---\n")
-    this.files.set(file, text)
-    const [home, path] = [this.hasOwnNamespace ? '-n "$namespace" ' : "", `"$directory/${file}"`]
-    this.fileArguments.push((verb) => `${home}${verb} -f ${path}`)
-    const variables = [...this.#nodes.values()].filter((variable) => text.includes(`PLIMSOLL_${variable}_`))
-    if (variables.length === 0) return `k ${home}apply -f ${path}`
-    const edits = variables.map((variable) => `-e "s/PLIMSOLL_${variable}_/$${variable}/g"`)
-    return `sed ${edits.join(" ")} ${path} | k ${home}apply -f -`
+  /** kubectl's arguments for the object of a manifest. */
+  reference(object: ScriptObject): string {
+    const { namespace } = object.metadata
+    return shellWord(nameOf(object)) + (namespace ? ` -n ${this.namespace(namespace)}` : "")
+  }
+
+  /** False for an object that a real cluster has, or that the script has created before its first step. */
+  isNeeded(object: ScriptObject): boolean {
+    const { kind, metadata } = object
+    if (kind !== "Namespace") return !isSuppliedClass(object)
+    return !this.namespaces.isCreatedFirst(metadata.name) || Object.keys(metadata).length > 1
+  }
+
+  /** The object as a file of the script has it. */
+  manifestOf(object: ScriptObject, seq: number): ScriptObject {
+    const reach = reachOf(object)
+    if (reach !== undefined) this.reach.add(reach)
+    const { namespace: _namespace, ...homeless } = object.metadata
+    const metadata = this.homeFlag === "" ? object.metadata : homeless
+    const name = object.kind === "Namespace" ? this.namespaces.placeholder(metadata.name) : metadata.name
+    const placed = { ...object, metadata: { ...metadata, name } }
+    const safe = isSecretObject(placed) ? this.#standIns.applyTo(placed) : this.images.inObject(placed)
+    return this.#withPlaceholders(this.namespaces.withPlaceholders(safe), seq)
+  }
+
+  /** Returns the names of those cluster-scoped objects that no earlier step has created, and notes them. */
+  takeUncreated(objects: ReadonlyArray<ScriptObject>): ReadonlyArray<string> {
+    const existsBefore = ({ kind, metadata: { name } }: ScriptObject): boolean =>
+      kind === "Namespace" ? this.namespaces.isCreatedFirst(name) : this.isWorker(name)
+    const uncreated = objects.filter(
+      (object) => !object.metadata.namespace && !existsBefore(object) && !this.#created.has(nameOf(object))
+    )
+    for (const object of uncreated) this.#created.set(nameOf(object), object)
+    return uncreated.map(nameOf)
   }
 
   #withPlaceholders<Value>(value: Value, seq: number): Value {
