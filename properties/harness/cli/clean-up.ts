@@ -20,11 +20,18 @@ const removeAll = async (given: Values<typeof flags>): Promise<number> => {
     if (!given.json && left !== shown) console.error(`plimsoll: ${plural(left, "object")} left to remove`)
     shown = left
   }
-  const removal = await removeLeftovers(given, showProgress).catch((error: unknown) => {
+  const showWait = (): void => {
+    if (!given.json) console.error("plimsoll: waiting to see which checks still run")
+  }
+  const removal = await removeLeftovers(given, showProgress, showWait).catch((error: unknown) => {
     throw error instanceof CannotRecord ? new BadInput({ message: error.message }) : error
   })
-  const { left, server } = removal
-  const lines = left.length === 0 ? [`${server} has no object of a check`] : left.map((what) => `not removed: ${what}`)
+  const { left, running, server } = removal
+  const lines = [
+    ...running.map((prefix) => `the check ${prefix} still runs, and keeps its objects`),
+    ...left.map((what) => `not removed: ${what}`),
+    ...(left.length === 0 ? [`${server} has no object of a check that has ended`] : [])
+  ]
   console.log(given.json ? JSON.stringify(removal) : lines.join("\n"))
   return left.length === 0 ? 0 : inconclusive
 }

@@ -67,7 +67,7 @@ export class Cleanup {
     let idleRounds = 0
     const isAlone = !(await hasControllers(this.#client))
     for (;;) {
-      const { left, mayListLater, unknown } = await this.#list()
+      const { left, mayListLater, unknown } = await this.list()
       const lines = [...left.map(({ object, resource }) => `${resource} ${keyOf(object)}`), ...unknown]
       idleRounds = lines.length < fewest ? 0 : idleRounds + 1
       fewest = Math.min(fewest, lines.length)
@@ -99,7 +99,7 @@ export class Cleanup {
   }
 
   /** It uses no watch, because the cluster's watches are under test. */
-  async #list(): Promise<Listing> {
+  async list(): Promise<Listing> {
     const left: Array<Made> = []
     const unknown: Array<string> = []
     let mayListLater = false

@@ -1,10 +1,12 @@
 /** What an earlier check has left in the cluster, because it was killed or lost its connection. */
 import type { Request } from "#impl/ports/api.ts"
+import type { ApiObject } from "#model/kinds.ts"
 import { Cleanup } from "#properties/harness/component/whole-cluster/cleanup.ts"
 import { ClusterClient, itemsIn } from "#properties/harness/component/whole-cluster/client.ts"
 import { isWrite, whyNotConfinable } from "#properties/harness/component/whole-cluster/confinement.ts"
 import { requireReachable, selectionOf, sessionUntil } from "#properties/harness/component/whole-cluster/connection.ts"
-import { isOfAnyCheck } from "#properties/harness/component/whole-cluster/names.ts"
+import { runningChecks } from "#properties/harness/component/whole-cluster/heartbeat.ts"
+import { isOfAnyCheck, prefixOf } from "#properties/harness/component/whole-cluster/names.ts"
 import { noteProtocolWrites } from "#properties/harness/component/whole-cluster/protocol-campaign.ts"
 import { shellWord } from "#properties/harness/engine/shell-word.ts"
 import { casesIn, suites } from "#properties/harness/cases/suites.ts"
@@ -33,21 +35,37 @@ export interface Removal {
   readonly found: number
   /** A line for each thing that may still be there. */
   readonly left: ReadonlyArray<string>
+  /** The prefixes of the checks that still run. Their objects stay. */
+  readonly running: ReadonlyArray<string>
 }
 
-/** Removes the objects of all checks. Rejects with BadInput or CannotRecord. */
-export const removeLeftovers = async (given: Selection, onProgress: (left: number) => void): Promise<Removal> => {
-  const cluster = await connect(selectionOf(given), sessionUntil(new AbortController().signal))
-  const client = new ClusterClient(cluster)
-  requireReachable(await client.send({ verb: "list", resource: "namespaces" } as Request), cluster.server)
-  const cleanup = new Cleanup(client, isOfAnyCheck)
+const cleanupOf = (client: ClusterClient, isOwn: (object: ApiObject) => boolean): Cleanup => {
+  const cleanup = new Cleanup(client, isOwn)
   const cases = suites.flatMap(casesIn).filter((one) => whyNotConfinable(one) === undefined)
   for (const { request } of cases.flatMap(stepsOf)) if (isWrite(request)) cleanup.noteWrite(request as Request)
   noteProtocolWrites(cleanup)
+  return cleanup
+}
+
+/** Removes the objects of the checks that have ended. Rejects with BadInput or CannotRecord. */
+export const removeLeftovers = async (
+  given: Selection,
+  onProgress: (left: number) => void,
+  onWait: () => void
+): Promise<Removal> => {
+  const cluster = await connect(selectionOf(given), sessionUntil(new AbortController().signal))
+  const client = new ClusterClient(cluster)
+  requireReachable(await client.send({ verb: "list", resource: "namespaces" } as Request), cluster.server)
+  // A check that begins later is not in this list, so its objects stay too.
+  const { left: present } = await cleanupOf(client, isOfAnyCheck).list()
+  const prefixes = [...new Set(present.map(({ object }) => prefixOf(object)))]
+  const running = await runningChecks(client, prefixes, onWait)
+  const ended = prefixes.filter((prefix) => !running.includes(prefix))
+  const cleanup = cleanupOf(client, (object) => isOfAnyCheck(object) && ended.includes(prefixOf(object)))
   let found: number | undefined
   const left = await cleanup.finish((count) => {
     found ??= count
     onProgress(count)
   })
-  return { server: cluster.server, found: found ?? 0, left }
+  return { server: cluster.server, found: found ?? 0, left, running }
 }

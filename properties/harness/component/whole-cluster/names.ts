@@ -11,10 +11,13 @@ export const newPrefix = (): string => `plimsoll-${randomBytes(3).toString("hex"
 /** The id of a case in the cluster. Attempt 0 is the rehearsal. */
 export const idInCluster = (prefix: string, attempt: number, caseId: string): string => `${prefix}${attempt}-${caseId}`
 
-const scopeOf = ({ metadata }: ApiObject): string => metadata.namespace || metadata.name || ""
+export const scopeOf = ({ metadata }: ApiObject): string => metadata.namespace || metadata.name || ""
 
 /** True if the object's namespace, or the name of a cluster-scoped one, begins with the prefix. */
 export const belongsTo = (prefix: string, object: ApiObject): boolean => scopeOf(object).startsWith(prefix)
+
+/** For an object of any check. */
+export const prefixOf = (object: ApiObject): string => scopeOf(object).slice(0, newPrefix().length)
 
 /** It reads no label: a case may remove its labels, and the objects of controllers and of release 0.9.0 have none. */
 export const isOfAnyCheck = (object: ApiObject): boolean =>

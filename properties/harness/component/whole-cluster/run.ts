@@ -18,8 +18,9 @@ import {
   startRecording
 } from "#properties/harness/component/whole-cluster/connection.ts"
 import type { WholeClusterFlags } from "#properties/harness/component/whole-cluster/flags.ts"
+import { heartbeatName, startHeartbeat } from "#properties/harness/component/whole-cluster/heartbeat.ts"
 import { cleanUpCommand, findLeftovers } from "#properties/harness/component/whole-cluster/leftovers.ts"
-import { belongsTo, newPrefix } from "#properties/harness/component/whole-cluster/names.ts"
+import { belongsTo, newPrefix, scopeOf } from "#properties/harness/component/whole-cluster/names.ts"
 import { playProtocol, type ProtocolResults } from "#properties/harness/component/whole-cluster/protocol-campaign.ts"
 import { judgeRecording } from "#properties/harness/component/whole-cluster/recorded-findings.ts"
 import { type Components, reportOf } from "#properties/harness/component/whole-cluster/report.ts"
@@ -115,7 +116,8 @@ const check = async (flags: WholeClusterFlags, context: ModeContext): Promise<Re
 
   const { began_ms, progress } = context
   const prefix = newPrefix()
-  const cleanup = new Cleanup(client, (object) => belongsTo(prefix, object))
+  let kept: string | undefined = heartbeatName(prefix)
+  const cleanup = new Cleanup(client, (object) => belongsTo(prefix, object) && scopeOf(object) !== kept)
   const signal = withTimeLimit(context.signal, (flags.minutes ?? Infinity) * 60_000 - (performance.now() - began_ms))
   const removeAll = (): Promise<ReadonlyArray<string>> =>
     cleanup.finish((left) => progress.update(1, `${plural(left, "object")} left to remove`))
@@ -124,6 +126,7 @@ const check = async (flags: WholeClusterFlags, context: ModeContext): Promise<Re
   let components: Omit<Components, "judged"> | undefined
   let lacksControllers: boolean
   let leftovers: ReadonlyArray<string>
+  const endHeartbeat = await startHeartbeat(client, cleanup, prefix)
   try {
     protocol = await playProtocol(chosen.protocol, { cluster, cleanup, prefix, jobs: flags.jobs, progress, signal })
     const hasOthers = chosen.cases.length > 0 || chosen.protocol.length === 0
@@ -138,6 +141,8 @@ const check = async (flags: WholeClusterFlags, context: ModeContext): Promise<Re
     if (context.signal.aborted) {
       context.say(`removing the objects of the check; a second signal leaves them for ${cleanUpCommand(selection)}`)
     }
+    await endHeartbeat()
+    kept = undefined
     leftovers = await removeAll()
   }
 
