@@ -7,7 +7,6 @@ export const lostNodeIsEmptied = leadsTo({
   each: "pods",
   needs: ["nodes"],
   within_ms: 60_000,
-  duringFaults: true,
   while: ({ metadata, spec: { nodeName = "" } }, { now }) =>
     metadata.ownerReferences?.[0]?.kind === "ReplicaSet" &&
     metadata.deletionTimestamp === undefined &&

@@ -26,7 +26,7 @@ export const Expectation = Schema.Struct({
   from: Schema.optionalKey(Schema.Literals(["first-true", "start"])),
   eventually: Schema.optionalKey(Schema.String),
   within: Schema.optionalKey(Duration),
-  /** With `within`: the deadline is plain time, and no fault pauses it. Since format 10 of traces. */
+  /** With `within`: false if a fault pauses the deadline. Since format 10 of traces. */
   duringFaults: Schema.optionalKey(Schema.Boolean),
   /** Since format 10 of traces. */
   assume: Schema.optionalKey(Assumptions),

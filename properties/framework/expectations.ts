@@ -5,15 +5,14 @@ import { keptResources, kindOf } from "#model/observed.ts"
 import { type Case, Cases, type Compiled } from "#properties/framework/expectations/cases.ts"
 import { compileCel, type Expression } from "#properties/framework/expectations/cel.ts"
 import { expressionText } from "#properties/framework/expectations/secrets.ts"
-import { selectionText } from "#properties/framework/expectations/selection.ts"
+import { isSelected, selectionText } from "#properties/framework/expectations/selection.ts"
+import { starting_ms, StartUp } from "#properties/framework/expectations/start-up.ts"
 import type { History } from "#properties/framework/history.ts"
 import {
   about, always, eventually, leadsTo, needing, type Property, satisfied
 } from "#properties/framework/property.ts"
 
-/** A recording may end while an object of this age is still starting. */
-const starting_ms = 5 * 60_000 // ASSUMED: an image pull and a slow start.
-
+/** A recording may end while an object is still starting. */
 const isStarting = ({ objects }: Case, { end_ms, epoch_ms }: History): boolean =>
   end_ms !== undefined && objects.some(({ metadata }) => epoch_ms + end_ms - createdAt_ms(metadata) < starting_ms)
 
@@ -43,12 +42,16 @@ class Builder {
     return this.#explained("the expression was never true of a selected object",
       always(this.#id, this.#says("always"), [], (history) => {
         const cases = this.#follow(history)
+        const { expression } = this.#compiled
+        const startUp = from === undefined ? new StartUp(expression, history, isFalseOfEmptySet(expression)) : undefined
         return (line) => {
           const changed = cases.onEvent(line)
-          if (changed === undefined || (from !== "start" && !changed.wasEverTrue)) return undefined
-          return changed.isTrue ? satisfied : this.#violation(cases, changed)
+          const isChecked = changed !== undefined && (from === "start" || changed.wasEverTrue)
+          const unmet = startUp === undefined ? isChecked && !changed.isTrue && changed : startUp.onEvent(line, changed)
+          if (unmet) return this.#violation(cases, unmet)
+          return isChecked && changed.isTrue ? satisfied : undefined
         }
-      }, Cases.hears))
+      }, [...Cases.hears, "step.ended"]))
   }
 
   bounded(within: string, duringFaults: boolean): Property {
@@ -98,11 +101,12 @@ class Builder {
 
   #explained(otherwise: string, property: Property): Property {
     const reason = (history: History): string => this.#runs.get(history)?.whyUnevaluated ?? otherwise
-    const { where } = this.#compiled
+    const { select, where } = this.#compiled
     const place = /^(.+):(\d+)$/s.exec(where)
     return {
       ...property,
       isUsers: true,
+      mayConcern: (object) => isSelected(select, object),
       ...place && { source: { file: place[1]!, line: Number(place[2]) } },
       whyUnexercised: (history) => `${reason(history)} (${where})`,
       whyUndecided: (history) => this.#runs.get(history)?.whyHidden
@@ -129,7 +133,7 @@ const wasReached = (last: Case, history: History): boolean | undefined => {
 }
 
 const claimsOf = (expectation: Expectation, compiled: Compiled): ReadonlyArray<Property> => {
-  const { duringFaults = false, from, name, within } = expectation
+  const { duringFaults = true, from, name, within } = expectation
   const builder = new Builder(`expect.${name}`, compiled)
   if (within !== undefined) return [builder.bounded(within, duringFaults)]
   if (expectation.always === undefined) return [builder.atEnd("eventually", ({ isTrue }) => isTrue)]

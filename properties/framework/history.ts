@@ -139,6 +139,9 @@ export class History {
   /** The ids of the properties that are not checked, because their component does not run. */
   leftOut: ReadonlySet<string> = new Set()
 
+  /** The resources of which Kubernetes' components write objects that the components of this run do not. */
+  unwritten: ReadonlySet<string> = new Set()
+
   /** When the recording ended, once it has; undefined during a simulated run. See history/deadlines.ts. */
   end_ms: number | undefined = undefined
 

@@ -34,8 +34,11 @@ const nodeRenewals = 20_000 // ASSUMED
 const rememberedRenewals: Remembered = (key, leases) => !key.startsWith("kube-node-lease/") ? renewals_max
   : Math.min(renewals_max, Math.max(renewals_min, Math.floor(nodeRenewals / leases)))
 
-const indexes = { owner: ownerOf, node: nodeOf, namespace: namespaceOf, orphan: orphanOf }
+export const indexes = { owner: ownerOf, node: nodeOf, namespace: namespaceOf, orphan: orphanOf }
 const registry = "/registry/"
+/** "<namespace>/<name>" or "<name>", from the key in etcd. */
+export const keyInResource = ({ key, resource }: { readonly key: string; readonly resource: string }): string =>
+  key.slice(registry.length + resource.length + 1)
 
 const listed = Symbol("resources")
 /** The resources whose objects the store may hold: the kept ones, and each other one that has had an object. */
@@ -57,7 +60,7 @@ export class Store {
   onEvent({ at_ms, entity, event, seq }: Line): void {
     if (event.type === "run.started") this.#isSimulated = true
     if (!("object" in event)) return
-    const { key, resource, revision } = event
+    const { resource, revision } = event
     const object = event.type === "object.deleted" ? undefined : event.object
     // A recording has very many of these, and no property reads them.
     if (!this.#isSimulated && (resource === "events" || resource === "endpoints")) return
@@ -65,7 +68,7 @@ export class Store {
     if (event.type !== "object.updated" && kept !== undefined && !this.#resources.includes(resource)) {
       this.#resources.push(resource)
     }
-    kept?.put(entity, key.slice(registry.length + resource.length + 1), { seq, at_ms, revision, object })
+    kept?.put(entity, keyInResource(event), { seq, at_ms, revision, object })
   }
   /** See `Versioned.forget`. A check that runs for days needs only the last hour. */
   forget(before_ms: number): void {

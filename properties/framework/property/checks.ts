@@ -1,13 +1,17 @@
 /** Turns declarations of `always`, `eventually` and `sometimes` properties into monitors. */
+import type { Line } from "#model/events.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import { actorAt, objectsAt } from "#properties/framework/event-objects.ts"
-import { isChange } from "#properties/framework/history.ts"
+import { type History, isChange } from "#properties/framework/history.ts"
 import { type ObjectRef, refOf } from "#properties/framework/object-ref.ts"
 import {
   type Context, Contexts, type Declaration, described, type Each, type EventContext, exemptionOf, isResource, listOf,
   matcher, nameOf, type ObjectResource, type Subject, subjectOf, type Unless
 } from "#properties/framework/property/declaration.ts"
-import type { Always, Eventually, Exemption, MonitorResult, Sometimes } from "#properties/framework/property/kinds.ts"
+import { type Dependent, Dependents } from "#properties/framework/property/dependents.ts"
+import type {
+  Always, CountExemption, Eventually, Exemption, MonitorResult, Reading, Sometimes
+} from "#properties/framework/property/kinds.ts"
 import { isViolation, type Violation } from "#properties/framework/property/violation.ts"
 
 /**
@@ -56,22 +60,70 @@ const evaluate = <S, C extends Context>(
 const withSubject = (violation: Violation, name: string, objects: ReadonlyArray<ObjectRef>): Violation =>
   ({ ...violation, found: `${name} ${violation.found}`, objects: violation.objects ?? objects })
 
-export const declaredAlways = <E extends Each>(declaration: AlwaysDeclaration<E>): Always => {
+type Said = Exclude<MonitorResult, string>
+
+/**
+ * Evaluates the claim at each event that `each` names. For a user's claim, a bare resource names the state of each
+ * object. So the claim is also evaluated when something else that it read changes, unless it read the event.
+ */
+const monitorOf = <E extends Each>(
+  declaration: AlwaysDeclaration<E>, history: History, exempted?: CountExemption
+): ((line: Line) => Said) & Reading => {
   const each = listOf(declaration.each)
-  const named = described(declaration, each)
-  const matches = matcher(each)
-  requireCheck(declaration)
-  return { kind: "always", ...named, make: (history) => {
-    const contexts = new Contexts(declaration, history)
-    return (line) => {
-      const { actor, event } = line
-      const said = matches(event) ? evaluate(declaration, subjectOf<E>(each, event), contexts.at<E>(line)) : undefined
-      contexts.recall(line)
-      if (!isViolation(said)) return said
-      const name = isChange(event) ? nameOf(event.object as ApiObject) : actor
-      return withSubject({ actor: actorAt(line), ...said }, name, objectsAt(history.now, line))
+  const [matches, isState] = [matcher(each), matcher(each.filter(isResource))]
+  const contexts = new Contexts(declaration, history)
+  const { reads } = contexts
+  const dependents = reads && new Dependents<Subject<E>>(reads)
+
+  const ofState = (dependent: Dependent<Subject<E>>): Said => {
+    const { line, subject } = dependent
+    const said = dependents!.evaluate(dependent, () =>
+      evaluate(declaration, subject, contexts.at<E>(line, history.at_ms)))
+    if (reads!.isAboutEvent) dependents!.forget(line.entity)
+    return said
+  }
+
+  const ofEvent = (line: Line): Said => {
+    const { actor, event } = line
+    let said: Said
+    if (matches(event)) {
+      const subject = subjectOf<E>(each, event)
+      said = dependents !== undefined && isState(event) ? ofState({ line, subject })
+        : evaluate(declaration, subject, contexts.at<E>(line))
     }
-  } }
+    contexts.recall(line)
+    if (!isViolation(said)) return said
+    const name = isChange(event) ? nameOf(event.object as ApiObject) : actor
+    return withSubject({ actor: actorAt(line), ...said }, name, objectsAt(history.now, line))
+  }
+  if (dependents === undefined) return ofEvent
+
+  const ofEventAndDependents = (line: Line): Said => {
+    if (line.event.type === "object.deleted") dependents.forget(line.entity)
+    const own = ofEvent(line)
+    const affected = dependents.affectedBy(line)
+    if (affected.length === 0 || isViolation(own)) return own
+    let cases = 0
+    const count = (said: number | Exemption | undefined): void => {
+      if (typeof said === "number") cases += said
+      else if (said !== undefined) exempted?.(said)
+    }
+    count(own)
+    for (const dependent of affected) {
+      const said = ofState(dependent)
+      const object = dependent.subject as ApiObject
+      if (isViolation(said)) return withSubject(said, nameOf(object), [refOf(object)])
+      count(said)
+    }
+    return cases
+  }
+  return Object.assign(ofEventAndDependents, { undeclared: reads!.undeclared })
+}
+
+export const declaredAlways = <E extends Each>(declaration: AlwaysDeclaration<E>): Always => {
+  const named = described(declaration, listOf(declaration.each))
+  requireCheck(declaration)
+  return { kind: "always", ...named, make: (history, _, exempted) => monitorOf(declaration, history, exempted) }
 }
 
 export const declaredEventually = <R extends ObjectResource>(declaration: EventuallyDeclaration<R>): Eventually => {
@@ -84,6 +136,7 @@ export const declaredEventually = <R extends ObjectResource>(declaration: Eventu
     const isSubject = (object: ApiObject): boolean =>
       declaration.while === undefined || declaration.while(object as Subject<R>, contexts.current())
     return {
+      undeclared: contexts.reads?.undeclared,
       subjects: () => history.now[declaration.each as Resource].all().filter(isSubject),
       ...(declaration.recalls === undefined ? {} : { line: contexts.recall.bind(contexts) }),
       holds: () => {
@@ -102,16 +155,9 @@ export const declaredEventually = <R extends ObjectResource>(declaration: Eventu
 }
 
 export const declaredSometimes = <E extends Each>(declaration: SometimesDeclaration<E>): Sometimes => {
-  const each = listOf(declaration.each)
-  const named = described(declaration, each)
-  const matches = matcher(each)
+  const named = described(declaration, listOf(declaration.each))
   return { kind: "sometimes", ...named, make: (history) => {
-    const contexts = new Contexts(declaration, history)
-    return (line) => {
-      const isReached = matches(line.event)
-        && (declaration.while === undefined || declaration.while(subjectOf<E>(each, line.event), contexts.at<E>(line)))
-      contexts.recall(line)
-      return Boolean(isReached)
-    }
+    const casesAt = monitorOf({ ...declaration, check: () => true }, history)
+    return (line) => Boolean(casesAt(line))
   } }
 }

@@ -2,7 +2,7 @@
 import { Event, type Line } from "#model/events.ts"
 import type { Assumptions } from "#model/events/assumptions.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import { type CustomResource, isOpenResource, type OpenObject } from "#model/kinds/catalogue.ts"
+import { builtInKind, type CustomResource, isOpenResource, type OpenObject } from "#model/kinds/catalogue.ts"
 import type { StoredResource } from "#model/kinds/stored.ts"
 import { type AnyObjects, type KeptResource, keptResources } from "#model/observed.ts"
 import { ByActor } from "#properties/framework/by-actor.ts"
@@ -10,6 +10,7 @@ import { type Need, sourceOf } from "#properties/framework/required-events.ts"
 import { type History, isChange, type Part } from "#properties/framework/history.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
 import type { Exemption, Invariants, Named } from "#properties/framework/property/kinds.ts"
+import { Reads } from "#properties/framework/property/reads.ts"
 import { type Traits, traitsOf } from "#properties/framework/property/traits.ts"
 import { releasedName } from "#properties/framework/released-names.ts"
 
@@ -87,6 +88,9 @@ export interface Declaration extends Traits {
   readonly assume?: Assumptions
 }
 
+/** The constructors that users get add this to a declaration. Its monitor then follows what the callbacks read. */
+export const followingReads = Symbol("followingReads")
+
 export const processEnds = ["process.crashed", "process.stopped"] as const
 
 const resources: ReadonlySet<string> = new Set(keptResources)
@@ -114,6 +118,9 @@ export const described = (
     id, says, name: releasedName(id) ?? says, invariants, ...traitsOf(declaration),
     hears: [...new Set([...prefixes, ...also, ...forgetsAt, ...recalls.length === 0 ? [] : processEnds])],
     needs: [...new Set([...prefixes.map(sourceOf), ...needs])],
+    ...(followingReads in declaration && {
+      followsReads: true, mayConcern: (object, history) => mayMeetPremise(declaration, object, history)
+    }),
     ...(aliases === undefined ? {} : { aliases }), ...(optional === undefined ? {} : { optional }),
     ...(isOurs === undefined ? {} : { isOurs }), ...(declaration.isOptional && { isOptional: true }),
     ...(declaration.assume === undefined ? {} : { assume: declaration.assume }),
@@ -141,13 +148,18 @@ export const nameOf = ({ kind, metadata: { name, namespace } }: ApiObject): stri
 
 /** The state of one declaration in one run: it creates the contexts and stores the events that `last` returns. */
 export class Contexts {
+  /** Present for a user's declaration. */
+  readonly reads: Reads | undefined
   readonly #history: History
   readonly #recalled: ReadonlyMap<string, ByActor<Line>>
   readonly #forgetsAt: ReadonlyArray<string>
   readonly #id: string
   #line: Line | undefined
 
-  constructor({ forgetsAt = [], id, recalls = [], uses = [] }: Declaration, history: History) {
+  constructor(declaration: Declaration & { readonly each?: string | ReadonlyArray<string> }, history: History) {
+    const { each, forgetsAt = [], id, needs = [], optional = [], recalls = [], uses = [] } = declaration
+    this.reads = followingReads in declaration
+      ? new Reads(history, [...listOf(each).map(sourceOf), ...needs, ...optional]) : undefined
     this.#history = history
     this.#id = id
     this.#forgetsAt = forgetsAt
@@ -173,20 +185,42 @@ export class Contexts {
 
   current(): Context {
     const history = this.#history
-    return { history, now: history.now, at_ms: history.at_ms, last: this.#last }
+    const context = { history, now: history.now, at_ms: history.at_ms, last: this.#last }
+    return this.reads?.of(context) ?? context
   }
 
-  at<E extends Each>(line: Line): EventContext<E> {
+  /** `at_ms` is later than the event if an unchanged object is evaluated again. */
+  at<E extends Each>(line: Line, at_ms = line.at_ms): EventContext<E> {
     const history = this.#history
-    const { actor, at_ms, entity, event } = this.#line = line
+    const { actor, entity, event } = this.#line = line
     const previous = (event.type === "object.updated" ? event.previous : undefined) as EventContext<E>["previous"]
-    return { history, now: history.now, at_ms, last: this.#last, line, actor, entity, previous }
+    const context = { history, now: history.now, at_ms, last: this.#last, line, actor, entity, previous }
+    return this.reads?.of(context) ?? context
   }
 }
 
 /** The object of a change, unless `each` names the event type itself. */
 export const subjectOf = <E extends Each>(each: ReadonlyArray<Each>, event: Event): Subject<E> =>
   (isChange(event) && !each.includes(event.type) ? event.object : event) as Subject<E>
+
+/**
+ * Evaluates the premise for an object that does not exist. It counts as true if `each` names changes or events, or if
+ * it throws.
+ */
+const mayMeetPremise = (
+  declaration: Declaration & { readonly each?: string | ReadonlyArray<string>; readonly while?: unknown },
+  object: ApiObject, history: History
+): boolean => {
+  const { each, while: premise } = declaration
+  const isAlone = (declaration.needs ?? []).length + (declaration.optional ?? []).length === 0
+  if (!isAlone || typeof each !== "string" || !isResource(each)) return true
+  if (builtInKind(each)?.kind !== object.kind) return each !== "pods" && each !== "jobs"
+  try {
+    return typeof premise !== "function" || Boolean(premise(object, new Contexts(declaration, history).current()))
+  } catch {
+    return true
+  }
+}
 
 /** The first exemption that applies to the subject at the context's time. */
 export const exemptionOf = <S, C extends Context>(

@@ -44,6 +44,10 @@ export interface Named extends Traits {
   readonly assume?: Assumptions
   /** Where the user wrote it. */
   readonly source?: { readonly file: string; readonly line: number }
+  /** True if the monitor must receive every event, because any may change what its callbacks have read. */
+  readonly followsReads?: true
+  /** False if the property ignores this object, which a CronJob would create. A run then does not wait for it. */
+  readonly mayConcern?: (object: ApiObject, history: History) => boolean
   /** Says why no case was checked, with the nearest existing name. */
   readonly whyUnexercised?: (history: History) => string
   /** Says why the cases that held do not decide the claim, if they do not. */
@@ -90,7 +94,15 @@ export interface Idling {
   readonly isIdle?: () => boolean
 }
 
-export type Always = Named & { readonly kind: "always"; readonly make: Make<((line: Line) => MonitorResult) & Idling> }
+export interface Reading {
+  /** The resources that it has read so far, and that its property does not declare. */
+  readonly undeclared?: ReadonlySet<string> | undefined
+}
+
+export type Always = Named & {
+  readonly kind: "always"
+  readonly make: Make<((line: Line) => MonitorResult) & Idling & Reading>
+}
 
 /** Something that must happen. deadline.ts computes by when. */
 export interface Obligation {
@@ -145,7 +157,10 @@ export type LeadsTo = Named & {
   readonly kind: "leadsTo"
   /** Also checked in the core phase, while part of the cluster is still faulty; counted from the core's recovery. */
   readonly inCore?: true
-  /** For a user's property: the deadline is plain simulated time, and no fault pauses it. */
+  /**
+   * For a user's property: true if the deadline is plain simulated time, and false if a fault pauses it. Without it, a
+   * fault pauses only the deadline of an obligation with `by`.
+   */
   readonly duringFaults?: boolean
   readonly make: Make<{
     readonly line?: (line: Line) => number | void
@@ -153,7 +168,7 @@ export type LeadsTo = Named & {
     /** For obligations on a running clock. It is called after each batch of events. */
     readonly missed?: () => Iterable<Missed>
     readonly share?: () => ClockShare
-  } & Idling>
+  } & Idling & Reading>
 }
 /** `holds` is called at quiescence. It returns a violation, or the number of objects that satisfy the claim. */
 export type Eventually = Named & {
@@ -165,7 +180,7 @@ export type Eventually = Named & {
     readonly holds: () => MonitorResult
     /** The objects for which the premise is true. A pending timer of one of them leaves the property undecided. */
     readonly subjects?: () => ReadonlyArray<ApiObject>
-  }>
+  } & Reading>
 }
 /** The monitor returns true for an event that reaches the condition. */
 export type Sometimes = Named & { readonly kind: "sometimes"; readonly make: Make<(line: Line) => boolean> }

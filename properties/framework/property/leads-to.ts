@@ -7,9 +7,10 @@ import type { Referent } from "#properties/framework/object-ref.ts"
 import { sourceOf } from "#properties/framework/required-events.ts"
 import { type History, isChange } from "#properties/framework/history.ts"
 import {
-  type Context, Contexts, type Declaration, described, type Each, type EventContext, type EventType, isResource, listOf,
-  matcher, nameOf, type ObjectResource, processEnds, type Subject, subjectOf, type Unless
+  type Context, Contexts, type Declaration, described, type Each, type EventContext, type EventType, followingReads,
+  isResource, listOf, matcher, nameOf, type ObjectResource, processEnds, type Subject, subjectOf, type Unless
 } from "#properties/framework/property/declaration.ts"
+import { type Dependent, Dependents } from "#properties/framework/property/dependents.ts"
 import type { LeadsTo, Obligation } from "#properties/framework/property/kinds.ts"
 
 type Given<T, S> = T | ((subject: S, context: Context) => T)
@@ -21,7 +22,10 @@ interface Bound<S> extends Declaration {
   readonly reads?: ReadonlyArray<string>
   /** The time allowed. With `by`, only time in which that component was able to work counts. */
   readonly within_ms: Given<number, S>
-  /** If true, the deadline is plain simulated time. Otherwise a fault pauses it, and it then starts again. */
+  /**
+   * If true, the deadline is plain simulated time. If false, a fault pauses it, and it then starts again. The default
+   * is true, unless `by` is given.
+   */
   readonly duringFaults?: boolean
   /** What a `within_ms` that is a function gives, for the exported specification. */
   readonly within?: string
@@ -46,8 +50,9 @@ export interface LeadsToDeclaration<in out R extends ObjectResource> extends Bou
   /** True for an update that starts the deadline again, because it gives the component new work. */
   readonly restarts?: NoInfer<(object: Subject<R>, previous: Subject<R>) => boolean>
   /**
-   * `while` and `unless` are evaluated when the object changes. If they read anything else, name it here, with a
-   * function that returns the objects that such a change or event affects. A resource includes its deletions.
+   * For each other resource or event that `while` and `unless` read: a function that returns the objects that such a
+   * change or event affects. A resource includes its deletions. The built-in properties list these, which is faster
+   * than following their reads. A user's property needs no such list.
    */
   readonly related?: NoInfer<{
     readonly [E in Each]?: E extends CustomResource ? (subject: any, context: any) => Iterable<Subject<R> | undefined>
@@ -72,6 +77,8 @@ interface Open<S> {
   readonly since: Line
   /** By index in `unless`: when the exemption last ended; Infinity if it applied at the last evaluation. */
   readonly exemptUntil_ms: Array<number>
+  /** True while it is no case yet, because `from_ms` lies in the future. */
+  isWaiting?: boolean
 }
 
 const valueOf = <T extends string | number, S>(given: Given<T, S>, subject: S, context: Context): T =>
@@ -106,6 +113,14 @@ const obligationOf = <S>(
   }
 }
 
+/** Returns 1 at the first call by which the deadline has begun. For a built-in property, it begins at once. */
+const newCases = <S>({ from_ms }: Bound<S>, open: Open<S> | undefined, contexts: Contexts): number => {
+  if (open === undefined || open.isWaiting === false) return 0
+  const context = from_ms !== undefined && contexts.reads !== undefined ? contexts.current() : undefined
+  open.isWaiting = context !== undefined && from_ms!(open.subject, context, open.since) > context.at_ms
+  return open.isWaiting ? 0 : 1
+}
+
 const ofObjects = <R extends ObjectResource>(declaration: LeadsToDeclaration<R>, history: History) => {
   type S = Subject<R>
   const { each, related = {}, restarts } = declaration
@@ -115,38 +130,48 @@ const ofObjects = <R extends ObjectResource>(declaration: LeadsToDeclaration<R>,
     matches: matcher(isResource(name) ? [name, `${name}.deleted`] : [name as Each])
   }))
   const open = new Map<string, Open<S>>()
-  /** Returns the number of obligations opened. */
+  const dependents = contexts.reads && new Dependents<S>(contexts.reads)
+  /** This and the next two return the number of new cases. */
+  const close = (uid: string): number => {
+    const cases = newCases(declaration, open.get(uid), contexts)
+    open.delete(uid)
+    return cases
+  }
   const evaluate = (object: S, line: Line, context: Context): number => {
     const { uid } = object.metadata
-    if (!declaration.while(object, context)) {
-      open.delete(uid)
-      return 0
-    }
-    const before = open.get(uid)
-    const one = before ?? { subject: object, entity: nameOf(object as ApiObject), since: line, exemptUntil_ms: [] }
+    if (!declaration.while(object, context)) return close(uid)
+    const one = open.get(uid)
+      ?? { subject: object, entity: nameOf(object as ApiObject), since: line, exemptUntil_ms: [] }
     one.subject = object
     open.set(uid, one)
     if (declaration.unless !== undefined) Object.assign(one.exemptUntil_ms, exemptUntil_ms(declaration, one, context))
-    return before === undefined ? 1 : 0
+    return newCases(declaration, one, contexts)
+  }
+  const follow = (dependent: Dependent<S>, line: Line): number => {
+    const callbacks = (): number => evaluate(dependent.subject, line, contexts.at(dependent.line, line.at_ms))
+    return dependents === undefined ? callbacks() : dependents.evaluate(dependent, callbacks)
   }
   return {
+    undeclared: contexts.reads?.undeclared,
     line: (line: Line): number => {
       const { entity, event } = line
-      const context = contexts.at(line)
       contexts.recall(line)
-      let opened = 0
+      let cases = 0
       if (isChange(event) && event.resource === each) {
         const isNew = event.type === "object.updated" && restarts?.(event.object as S, event.previous as S) === true
-        if (event.type === "object.deleted" || isNew) open.delete(entity)
-        if (event.type !== "object.deleted") opened += evaluate(event.object as S, line, context)
+        if (event.type === "object.deleted" || isNew) cases += close(entity)
+        if (event.type === "object.deleted") dependents?.forget(entity)
+        else cases += follow({ line, subject: event.object as S }, line)
       }
+      for (const dependent of dependents?.affectedBy(line) ?? []) cases += follow(dependent, line)
       for (const { affected, matches, name } of relations) {
         if (!matches(event)) continue
+        const context = contexts.at(line)
         for (const object of affected(subjectOf(name, event), context)) {
-          if (object !== undefined) opened += evaluate(object, line, context)
+          if (object !== undefined) cases += evaluate(object, line, context)
         }
       }
-      return opened
+      return cases
     },
     open: function*(): Iterable<Obligation> {
       const context = contexts.current()
@@ -163,19 +188,24 @@ const ofEvents = <E extends EventType>(declaration: FollowedByDeclaration<E>, hi
   const [opens, closes] = [matcher(listOf(declaration.each)), matcher(listOf(declaration.until))]
   const byActor = new Map<string, Map<string, Open<Subject<E>>>>()
   return {
+    undeclared: contexts.reads?.undeclared,
     line: (line: Line): number => {
       const { actor, entity, event } = line
+      let cases = 0
       if (event.type === "process.crashed" || event.type === "process.stopped") byActor.delete(event.process)
       if (closes(event) && "process" in event) byActor.delete(event.process)
-      else if (closes(event)) byActor.get(actor)?.delete(entity)
+      else if (closes(event)) {
+        cases += newCases(declaration, byActor.get(actor)?.get(entity), contexts)
+        byActor.get(actor)?.delete(entity)
+      }
       const subject = event as Subject<E>
       const isOpened = opens(event) && byActor.get(actor)?.has(entity) !== true
         && (declaration.while === undefined || declaration.while(subject, contexts.at<E>(line)))
       contexts.recall(line)
-      if (!isOpened) return 0
+      if (!isOpened) return cases
       const one = { subject, entity: `${entity} of ${actor}`, since: line, exemptUntil_ms: [] }
       byActor.set(actor, (byActor.get(actor) ?? new Map()).set(entity, one))
-      return 1
+      return cases + newCases(declaration, one, contexts)
     },
     open: function*(): Iterable<Obligation> {
       const context = contexts.current()
@@ -192,6 +222,9 @@ const ofEvents = <E extends EventType>(declaration: FollowedByDeclaration<E>, hi
   }
 }
 
+const neverBegan =
+  "its premise was never true, or its deadline never began: from_ms counts from the start of the run"
+
 export const declaredLeadsTo = <R extends ObjectResource, E extends EventType>(
   declaration: LeadsToDeclaration<R> | FollowedByDeclaration<E>
 ): LeadsTo => {
@@ -200,7 +233,8 @@ export const declaredLeadsTo = <R extends ObjectResource, E extends EventType>(
   const within = typeof within_ms === "number" ? within_ms : declaration.within
   const kind = {
     kind: "leadsTo", ...within !== undefined && { within },
-    ...declaration.duringFaults === true && { duringFaults: true }
+    duringFaults: declaration.duringFaults ?? declaration.by === undefined,
+    ...declaration.from_ms !== undefined && followingReads in declaration && { whyUnexercised: () => neverBegan }
   } as const
   if ("until" in declaration) {
     const named = described(declaration, [...listOf(declaration.each), ...listOf(declaration.until)], processEnds)

@@ -92,9 +92,14 @@ export class Proxies {
   }
 
   ofContext(context: Context): Context {
-    const { previous } = context as { readonly previous?: object }
-    const now = this.#ofStore(context.now) as Context["now"]
-    return { ...context, now, ...(previous !== undefined && { previous: this.ofRoot(previous) }) }
+    // A copy would read every field, and a property that reads `previous` has another meaning.
+    return new Proxy(context, {
+      get: (_, name) => {
+        const value: unknown = Reflect.get(context, name)
+        if (name === "now") return this.#ofStore(value as object)
+        return name === "previous" && isObject(value) ? this.ofRoot(value) : value
+      }
+    })
   }
 
   #ofValue(value: unknown, place: Place): unknown {

@@ -7,7 +7,7 @@ import { describe, expect, it } from "vitest"
 import { casesOf, copyOfCases, inDirectory } from "#properties/testing/cases.ts"
 import { launcher, plimsollWith } from "#properties/testing/cli.ts"
 
-describe.each(["meaning", "callbacks"])("%s", (table) => {
+describe.each(["meaning", "callbacks", "defaults/claims", "defaults/recordings"])("%s", (table) => {
   it.each(casesOf(table))("$name", async ({ args, codes, name, output }) => {
     const cwd = copyOfCases(table)
     // Only the command's own process ends a callback that does not return.
@@ -46,15 +46,18 @@ describe("a deadline", () => {
     { patch: { target: "pod/p", type: "merge", patch: { spec: { schedulingGates: null } } } }
   ]
 
-  it("of an expectation counts plain time with duringFaults", async () => {
-    expect(await run({ steps, expectations: [{ ...bound, duringFaults: true }] })).toMatchObject({ status: 2 })
+  it("of an expectation counts plain time", async () => {
+    expect(await run({ steps, expectations: [bound] })).toMatchObject({ status: 2 })
     const { within: _, ...unbounded } = bound
     const refused = await run({ steps, expectations: [{ ...unbounded, duringFaults: true }] })
     expect(refused).toMatchObject({ status: 64, stderr: expect.stringContaining("duringFaults") })
   })
 
   it("that was met only because it paused is reported with a trace that shows the wait", async () => {
-    const { directory, status, stdout } = await run({ steps, expectations: [bound] }, "--json")
+    const { directory, status, stdout } = await run(
+      { steps, expectations: [{ ...bound, duringFaults: false }] },
+      "--json"
+    )
     const { claims, sentence } = JSON.parse(stdout).report
     const { paused } = claims.find(({ id }) => id === "expect.bound")
     expect(status).toBe(0)

@@ -19,9 +19,10 @@ export const judgeFlags = {
   keepContents: keepContentsFlag,
   flag: list("Name a non-default flag of the cluster, such as kube-controller-manager.node-monitor-grace-period=12s"),
   ahead: defaulted(number("Time to wait for a change that arrives out of order, in seconds", 0), 5),
-  rest: defaulted(
-    number("Time without a write at the end after which the cluster counts as quiescent, in seconds", 0),
-    1
+  rest: number(
+    "Time without a write at the end after which the cluster stays as it is, in seconds " +
+      "(default: 1; 450 for a violation of your `eventually`)",
+    0
   )
 }
 export type JudgeFlags = ValuesOf<typeof judgeFlags>

@@ -51,7 +51,7 @@ export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: 
     flags: flag,
     kubernetes: flags.kubernetes,
     ahead_ms: ahead * 1_000,
-    rest_ms: rest * 1_000,
+    ...(rest !== undefined && { rest_ms: rest * 1_000 }),
     allow,
     covers,
     opened,

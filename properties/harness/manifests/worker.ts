@@ -8,9 +8,11 @@ import type { Application } from "#properties/harness/manifests/application/prep
 import { runInputFor, withSimpleControlPlane } from "#properties/harness/manifests/application/run-input.ts"
 import { repetitionOf } from "#properties/harness/manifests/application/own-failures.ts"
 import { type Outcome, slicedTrial, type TrialOptions } from "#properties/harness/manifests/application/trial.ts"
+import { isUsers } from "#properties/harness/engine/check/built-in.ts"
 import type { Choice } from "#properties/harness/engine/check/selection.ts"
 import { type About, headerOf, traceOf } from "#properties/harness/engine/mode/checks.ts"
 import { inputTraceOf } from "#properties/harness/engine/mode/input-trace.ts"
+import { scriptChecks } from "#properties/harness/engine/mode/script-checks.ts"
 import { runYielding, type Sliced } from "#properties/harness/engine/processes/slices.ts"
 import { performTasks, taskWorkers } from "#properties/harness/engine/processes/task-workers.ts"
 import { writeText } from "#properties/harness/engine/report/outcome.ts"
@@ -18,7 +20,10 @@ import { type ChoiceFlags, loadChoice } from "#properties/harness/engine/mode/us
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
 import type { Broken } from "#properties/harness/engine/run.ts"
+import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
+import { mayStick } from "#properties/harness/engine/run/script/changes.ts"
 import { pinned } from "#properties/harness/engine/shrink/counterexample.ts"
+import { stuckRollback } from "#properties/known-defects/stuck-rollback.ts"
 import { make as makeRecorder } from "#traces/recorder.ts"
 
 export interface Setup {
@@ -44,15 +49,44 @@ const writeInputTrace: typeof writeTrace = (file, about, input, lines, broken) =
     hasSecret(input.script!.objects, input.script!.steps))
 }
 
+/** The properties of the user and the others that a task checks, if one of its steps may leave a StatefulSet stuck. */
+const checkedIfStuck = (
+  choice: Choice, task: Task
+): { readonly ofUser: ReadonlyArray<string>; readonly hasOthers: boolean } | undefined => {
+  if (!task.steps.some(mayStick)) return undefined
+  const only = task.only === undefined ? task.sought : [task.only]
+  const narrowed = only === undefined ? choice : { ...choice, only, skip: [] }
+  const { properties } = scriptChecks({ steps: task.steps, requires: task.requires ?? [] }, narrowed)
+  const ofUser = properties.filter(isUsers).map(({ id }) => id)
+  return { ofUser, hasOthers: properties.length > ofUser.length }
+}
+
 export const inputOf = (setup: Setup, choice: Choice, task: Task): RunInput => {
-  const { accepted = [], application = setup.application, requires = [], seed, sought, steps } = task
+  const { application = setup.application, requires = [], seed, sought, steps } = task
+  const repaired = checkedIfStuck(choice, task)?.ofUser.length === 0 ? steps.filter(mayStick) : []
+  const accepted = [...task.accepted ?? [], ...repaired.map(({ target }) =>
+    ({ property: stuckRollback.name, object: subjectOf({ kind: target.kind, metadata: target }) }))]
   const checksCluster = setup.checksCluster && !isSteered(steps) && sought === undefined
   const checks = { ...requires.length > 0 && { requires }, ...accepted.length > 0 && { accepted },
     ...checksCluster && { checksCluster } }
   return withSimpleControlPlane(runInputFor(application, steps, seed, checks), choice)
 }
 
+/**
+ * The built-in properties let the operator delete the pod of a stuck StatefulSet. No step is taken under a user's
+ * claim that the report does not list, so each of the two gets its own run.
+ */
 function* perform(setup: Setup, choice: Choice, task: Task, signal: AbortSignal): Sliced<Outcome> {
+  const { hasOthers = false, ofUser = [] } = checkedIfStuck(choice, task) ?? {}
+  if (ofUser.length === 0 || !hasOthers) return yield* performOnce(setup, choice, task, signal)
+  const unrepaired = { ...task, requires: [], measuring: [] }
+  const own = yield* performOnce(setup, { ...choice, only: ofUser, skip: [] }, unrepaired, signal)
+  if (own.violations.length > 0) return own
+  const rest = yield* performOnce(setup, { ...choice, skip: [...choice.skip ?? [], ...ofUser] }, task, signal)
+  return { ...rest, cases: { ...rest.cases, ...own.cases }, undecided: [...rest.undecided, ...own.undecided] }
+}
+
+function* performOnce(setup: Setup, choice: Choice, task: Task, signal: AbortSignal): Sliced<Outcome> {
   const { measuring, sought, trace } = task
   const only = task.only === undefined ? sought : [task.only]
   let input = inputOf(setup, choice, task)
@@ -80,7 +114,7 @@ function* perform(setup: Setup, choice: Choice, task: Task, signal: AbortSignal)
   const write = measuring === undefined ? writeTrace : writeInputTrace
   // A trace ends at its violation, and a measuring run goes on after it.
   if (first !== undefined && measuring !== undefined && measuring.length > 0) {
-    yield* perform(setup, choice, { ...task, measuring: [], trace: { file, why, broken: first.broken } }, signal)
+    yield* performOnce(setup, choice, { ...task, measuring: [], trace: { file, why, broken: first.broken } }, signal)
     return outcome
   }
   for (const path of [file, ...copies]) writtenIfPossible(path, () => write(path, about, input, lines, first?.broken))

@@ -1,11 +1,11 @@
 /** The library's `check()`: runs a campaign inside a user's test, and throws unless it holds. */
 import { fileURLToPath } from "node:url"
 import type * as fc from "fast-check"
-import type { UserProperty } from "#properties/framework/property.ts"
+import type { Property, UserProperty } from "#properties/framework/property.ts"
 import { campaignFlags } from "#properties/harness/engine/campaign/mode/flags.ts"
 import { campaignReport } from "#properties/harness/engine/campaign/mode/report.ts"
 import { type Campaign, readShares } from "#properties/harness/engine/campaign/mode/results.ts"
-import { searchPlanOf, soughtIn } from "#properties/harness/engine/campaign/mode/search-plan.ts"
+import { searchPlanOf, soughtIn, usersIn } from "#properties/harness/engine/campaign/mode/search-plan.ts"
 import { judging } from "#properties/harness/engine/mode/checks.ts"
 import { searcher } from "#properties/harness/falsify/searcher.ts"
 import { work } from "#properties/harness/engine/campaign/mode/worker.ts"
@@ -20,6 +20,7 @@ import type { RunInput } from "#properties/harness/engine/generators/run-input.t
 import { validatedInput } from "#properties/harness/cli/library/arbitraries.ts"
 import * as option from "#properties/harness/cli/library/options.ts"
 import { heldIds } from "#properties/harness/cli/library/test-result.ts"
+import { withReadResources } from "#properties/harness/manifests/application/read-resources.ts"
 import { withTemporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
 
 export interface CheckOptions {
@@ -27,7 +28,7 @@ export interface CheckOptions {
   readonly properties?: ReadonlyArray<UserProperty> | string | URL
   /** Generates the input of each run (default: Plimsoll's generators, which coverage guides). */
   readonly inputs?: fc.Arbitrary<RunInput>
-  /** The number of runs of the search (default: 400), and of the generated runs that follow it (default: 10). */
+  /** The number of runs of the search (default: the command's budget), and of the generated runs after it (10). */
   readonly runs?: number
   /** Default: 1. */
   readonly seed?: number
@@ -36,6 +37,8 @@ export interface CheckOptions {
   /** Ids of properties and statecharts, as for --only and --skip. */
   readonly only?: ReadonlyArray<string>
   readonly skip?: ReadonlyArray<string>
+  /** The names of known defects of Kubernetes whose recordings may violate the properties, as for --waive. */
+  readonly waive?: ReadonlyArray<string>
   /** Also run the corpus (default: true, unless `inputs` is given). */
   readonly examples?: boolean
   /** The time for shrinking a failure (default: 60). */
@@ -62,20 +65,21 @@ const optionTypes: option.OptionTypes<CheckOptions> = {
   about: option.oneOf(campaignFlags.about.choices ?? []),
   only: option.texts,
   skip: option.texts,
+  waive: option.texts,
   examples: option.boolean,
   shrinkSeconds: option.amount,
   out: option.text
 }
 
-function* sampled(inputs: fc.Arbitrary<RunInput>, seed: number): Generator<RunInput> {
-  for (let index = 0; ; index++) yield validatedInput("check(): a value of inputs", nth(inputs, seed, index))
+function* sampled(inputs: fc.Arbitrary<RunInput>, seed: number, readers: ReadonlyArray<Property>): Generator<RunInput> {
+  for (let index = 0; ; index++) {
+    yield withReadResources(validatedInput("check(): a value of inputs", nth(inputs, seed, index)), readers)
+  }
 }
 
 const defaultRuns = 10
-/** A test must not depend on the speed of its machine, so the search has a budget of runs. */
-const searchRuns = 400 // ASSUMED: half a minute.
 
-const searchFor = (choice: Choice, runs = searchRuns): Plan["search"] => {
+const searchFor = (choice: Choice, runs: number | undefined): Plan["search"] => {
   const hasSought = soughtIn(judging(undefined, choice).selection, choice).size > 0
   return hasSought ? searchPlanOf((choice.only ?? []).length > 0, { runs }) : undefined
 }
@@ -113,7 +117,8 @@ export const testCampaign = async (options: CheckOptions): Promise<CheckResult> 
     runs,
     seed = 1,
     shrinkSeconds = 60,
-    skip = []
+    skip = [],
+    waive = []
   } = options
   const own = options.properties instanceof URL ? fileURLToPath(options.properties) : (options.properties ?? [])
   const selected = { properties: typeof own === "string" ? own : undefined, only, skip }
@@ -132,21 +137,28 @@ export const testCampaign = async (options: CheckOptions): Promise<CheckResult> 
     isVerbose: false,
     isJson: false
   }
+  const search = inputs === undefined ? searchFor(choice, runs) : undefined
+  const properties = usersIn(judging(undefined, choice).selection)
+  const task = { properties, module: selected.properties, kubernetes: undefined, waived: waive }
+  const recorded = search && searcher.onRecordings(task)
+  // The first violation ends the campaign.
+  const ended = (recorded?.refuted.length ?? 0) > 0 && { runs: 0, examples: false }
   const plan = {
     about: about as Plan["about"],
     examples,
     runs: runs ?? defaultRuns,
-    search: inputs === undefined ? searchFor(choice, runs) : undefined,
+    ...ended,
+    search: search && { ...search, ...ended, refuted: recorded?.refuted },
     seed,
     selected,
     selfCheck: false,
     bug: undefined,
     minutes: undefined
   }
-  const campaign = await runCampaign(plan, choice, context.signal, inputs && sampled(inputs, seed))
+  const campaign = await runCampaign(plan, choice, context.signal, inputs && sampled(inputs, seed, properties))
   const report = await campaignReport(
     campaign,
-    { shrinkSeconds, choice, searcher: plan.search && searcher },
+    { shrinkSeconds, choice, searcher: search && searcher, recorded },
     context
   ).finally(() => context.out.close())
   return { runs: report.statistics.runs, checked: heldIds(report) }

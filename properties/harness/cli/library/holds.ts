@@ -1,27 +1,36 @@
 /** Predicates for fast-check that run the cluster on an input. */
+import * as fc from "fast-check"
 import { identified, type UserProperty } from "#properties/framework/property.ts"
 import * as option from "#properties/harness/cli/library/options.ts"
 import { Inconclusive, Violated } from "#properties/harness/cli/library/verdict-errors.ts"
 import { mistakeName } from "#properties/harness/engine/callbacks/guard.ts"
 import { runCandidate } from "#properties/harness/engine/campaign/arbitrary.ts"
 import { currentParts } from "#properties/harness/engine/campaign/released-parts.ts"
-import { isBuiltIn } from "#properties/harness/engine/check/built-in.ts"
+import { isBuiltIn, isUsers } from "#properties/harness/engine/check/built-in.ts"
+import { type CaseCounts, checkedOf, unexercisedReason } from "#properties/harness/engine/check/cases.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { findingOf } from "#properties/harness/engine/report/report.ts"
 import type { Broken, Options } from "#properties/harness/engine/run.ts"
 import { aimNewestInputsAt, followPredicate } from "#properties/harness/falsify/arbitrary.ts"
+import { withReadResources } from "#properties/harness/manifests/application/read-resources.ts"
 
-/** `holds`, with a function that returns further lines for the report of a violation. */
+const inconclusive = (messages: ReadonlyArray<string>): Inconclusive =>
+  new Inconclusive(
+    messages.join("\n"),
+    messages.map((message) => ({ message }))
+  )
+
+/**
+ * `holds`, with a function that returns further lines for the report of a violation. The predicate returns the cases,
+ * except for a candidate of the shrinker.
+ */
 export const holdsWith =
   (all: Options, explain?: (input: RunInput, broken: Broken) => string) =>
-  (input: RunInput): void => {
-    const { broken, undecided } = runCandidate(input, all)
+  (input: RunInput, adapt?: (input: RunInput) => RunInput): CaseCounts | undefined => {
+    const { broken, cases, undecided } = runCandidate(input, all, adapt)
     if (broken === undefined) {
-      if (undecided.length === 0) return
-      throw new Inconclusive(
-        undecided.join("\n"),
-        undecided.map((message) => ({ message }))
-      )
+      if (undecided.length === 0) return cases
+      throw inconclusive(undecided)
     }
     if (broken.exception?.name === mistakeName) throw new TypeError(broken.exception.message)
     const numbers = broken.invariants.length === 0 ? "" : ` (invariant ${broken.invariants.join(", ")})`
@@ -62,9 +71,21 @@ export const holds = (
   const isUsersOnly = !checked.some(isBuiltIn) && Object.keys(options).length === 0
   const aim = isUsersOnly ? checked : []
   aimNewestInputsAt(aim)
-  const check = holdsWith({ ...options, properties: checked, isGenerated: true, ...parts })
+  const ofUser = checked.filter(isUsers)
+  const check = holdsWith({ ...options, properties: checked, isGenerated: ofUser.length === 0, ...parts })
+  const required = ofUser.filter(({ isOptional, kind }) => isOptional !== true && kind !== "sometimes")
+  const exercised = new Set<string>()
   return (input) => {
     followPredicate(input, aim)
-    check(input)
+    const cases = check(input, (given) => withReadResources(given, ofUser))
+    if (cases === undefined) return
+    const idle = required.filter(({ id }) => cases[id] === undefined || checkedOf(cases[id]) === 0)
+    for (const property of required) if (!idle.includes(property)) exercised.add(property.id)
+    const unshown = idle.length === required.length ? idle : idle.filter(({ id }) => !exercised.has(id))
+    if (unshown.length === 0) return
+    const reasons = unshown.map(({ id }) => `${id} was never exercised: ${unexercisedReason(cases[id])}`)
+    // fast-check skips an input whose error has the fields of this one, and fails if it skips too many.
+    const { footprint, interruptExecution } = new fc.PreconditionFailure() as unknown as Record<string, unknown>
+    throw Object.assign(inconclusive(reasons), { footprint, interruptExecution })
   }
 }

@@ -10,7 +10,8 @@ import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.t
 export const heldIds = (given: Report): ReadonlyArray<string> => {
   const report = knownSecrets.maskAll(given)
   const { claims, findings } = report
-  if (findings.length > 0) throw new Violated(plainFindingText(findings[0]!), findings)
+  const violations = findings.filter(({ waiver }) => waiver === undefined)
+  if (violations.length > 0) throw new Violated(plainFindingText(violations[0]!), violations)
   const conclusion = conclude(report)
   if (conclusion.verdict !== "held") {
     throw new Inconclusive(`Inconclusive: ${reasonsOf(conclusion).join("\n")}`, conclusion.reasons)

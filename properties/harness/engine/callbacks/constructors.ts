@@ -2,8 +2,10 @@
 import { nearestHint } from "#properties/framework/nearest-name.ts"
 import * as plain from "#properties/framework/property.ts"
 import type { Property } from "#properties/framework/property.ts"
+import { followingReads, isResource } from "#properties/framework/property/declaration.ts"
 import { callbacksOf } from "#properties/framework/property/observation.ts"
 import { traitNames } from "#properties/framework/property/traits.ts"
+import { everything, type Need } from "#properties/framework/required-events.ts"
 import * as guard from "#properties/harness/engine/callbacks/guard.ts"
 import { isBuiltIn } from "#properties/harness/engine/check/built-in.ts"
 
@@ -30,22 +32,40 @@ const resultTypes: Readonly<Record<string, guard.ResultType>> = {
   detail: guard.anyValue
 }
 
-const warnings = new Set<string>()
-
-/** A worker process loads the same module as its parent, which has printed the warnings. */
-const warnOnce = (text: string): void => {
-  if (warnings.has(text) || process.argv.includes("--worker")) return
-  warnings.add(text)
-  console.error(`plimsoll: warning: ${text}`)
+const refuseUnknownKeys = (
+  given: object,
+  documented: string,
+  what: string,
+  others: ReadonlyArray<string> = []
+): void => {
+  const keys = documented.trim().split(" ")
+  const unknown = Object.keys(given).find((key) => !keys.includes(key) && !others.includes(key))
+  if (unknown === undefined) return
+  throw new guard.CallbackMistake(`${what} has the unknown key "${unknown}"${nearestHint("key", unknown, keys)}`)
 }
 
-const warnOfUnknownKeys = (kind: Kind, declaration: Fields, owner: guard.Owner): void => {
-  const documented = `${sharedKeys} ${keysOf[kind]}`.trim().split(" ")
-  const known = new Set([...documented, ...traitNames])
-  for (const key of Object.keys(declaration).filter((given) => !known.has(given))) {
-    const hint = nearestHint("key", key, documented)
-    warnOnce(`${guard.ownerText(owner)} has the key "${key}", which ${kind}() ignores${hint}`)
+/** A key or a value that has no effect would give the property another meaning than its author's. */
+const refuseMistakes = (kind: Kind, declaration: Fields, owner: guard.Owner): void => {
+  const what = guard.ownerText(owner)
+  const { duringFaults = true, needs = [], optional = [], unless = [], until } = declaration
+  const refuse = (problem: string): never => {
+    throw new guard.CallbackMistake(`${what} ${problem}`)
   }
+  refuseUnknownKeys(declaration, `${sharedKeys} ${keysOf[kind]}`, what, traitNames)
+  if (typeof duringFaults !== "boolean") refuse('needs true or false as "duringFaults"')
+  if (until !== undefined && ("restarts" in declaration || "related" in declaration)) {
+    refuse('has "until", with which "restarts" and "related" have no effect')
+  }
+  for (const [key, list] of Object.entries({ needs, optional, unless })) {
+    if (!Array.isArray(list)) refuse(`needs a list as "${key}"`)
+  }
+  for (const exemption of unless as ReadonlyArray<object>) {
+    refuseUnknownKeys(exemption, "name when reason atMost_ms", `an exemption of ${what}`, ["aliasOf"])
+  }
+  const names = [...(needs as ReadonlyArray<Need>), ...(optional as ReadonlyArray<Need>)]
+  const unknown = names.find((name) => !everything.includes(name) && !isResource(name))
+  if (unknown !== undefined)
+    refuse(`needs "${unknown}", which is no resource${nearestHint("name", unknown, everything)}`)
 }
 
 const guardedDeclaration = (declaration: Fields, owner: guard.Owner): Fields => {
@@ -63,6 +83,7 @@ const guardedDeclaration = (declaration: Fields, owner: guard.Owner): Fields => 
   })
   return {
     ...declaration,
+    [followingReads]: true,
     ...Object.fromEntries(callbacks),
     ...(related !== undefined && { related: Object.fromEntries(relations) }),
     ...(Array.isArray(unless) && { unless: unless.map(guardedExemption) })
@@ -102,11 +123,15 @@ const constructorOf = <Constructor>(kind: Kind, unguarded: Constructor): Constru
     Error.captureStackTrace(caller, construct)
     const source = guard.sourceIn(caller.stack)
     const placed = source && { source }
-    if (typeof first !== "object" || first === null)
+    if (typeof first !== "object" || first === null) {
+      const [, , , , traits] = rest
+      const what = `the last argument of ${guard.ownerText({ id: String(first), source })}`
+      refuseUnknownKeys(Object(traits), kind === "leadsTo" ? "duringFaults within inCore" : "", what, traitNames)
       return withGuardedMonitor({ ...declare(first, ...rest), ...placed })
+    }
     const declaration = first as Fields
     const owner = { id: String(declaration["id"]), source }
-    warnOfUnknownKeys(kind, declaration, owner)
+    refuseMistakes(kind, declaration, owner)
     return { ...declare(guardedDeclaration(declaration, owner)), ...placed }
   }
   return construct as Constructor

@@ -12,10 +12,12 @@
 import * as fc from "fast-check"
 import { generatedInput, type Options as GeneratorOptions } from "#properties/harness/engine/generators.ts"
 import { decodeRunInput, type RunInput } from "#properties/harness/engine/generators/run-input.ts"
+import type { CaseCounts } from "#properties/harness/engine/check/cases.ts"
 import { keyOf } from "#properties/harness/engine/check/violation.ts"
 import { failureOf, narrowed, pinned } from "#properties/harness/engine/shrink/counterexample.ts"
 import { Shrinker, type Outcome, type OwnForms } from "#properties/harness/engine/shrink.ts"
-import { run, type Broken, type Options, type RunResult } from "#properties/harness/engine/run.ts"
+import { runBlocking } from "#properties/harness/engine/processes/slices.ts"
+import { Run, type Broken, type Options, type RunResult } from "#properties/harness/engine/run.ts"
 
 /** The violation that `holds` found for each input, and the violation that each candidate must reproduce. */
 const foundViolations = new WeakMap<RunInput, Broken>()
@@ -148,12 +150,19 @@ export class RunInputs extends fc.Arbitrary<RunInput> {
 export const runInput = (options: GeneratorOptions = {}): fc.Arbitrary<RunInput> =>
   new RunInputs(generatedInput(options).map(withAllComponents))
 
-/** Runs the input for `holds`. A candidate of the shrinker fails only with the violation that is being shrunk. */
-export const runCandidate = (input: RunInput, all: Options): Pick<RunResult, "broken" | "undecided"> => {
+/**
+ * Runs the input for `holds`, as `adapt` changes it. A candidate of the shrinker fails only with the violation that is
+ * being shrunk, and has no cases.
+ */
+export const runCandidate = (
+  input: RunInput, all: Options, adapt = (given: RunInput): RunInput => given
+): Pick<RunResult, "broken" | "undecided"> & { readonly cases?: CaseCounts } => {
   const required = requiredViolations.get(input)
-  const { broken, undecided } = run(input, required === undefined ? all : narrowed(all, required))
+  const run = new Run(adapt(decodeRunInput(input)), required === undefined ? all : narrowed(all, required))
+  runBlocking(run.slices())
+  const { broken, undecided } = run.result()
   const isOther = required !== undefined && (broken === undefined || keyOf(required) !== keyOf(broken))
   if (isOther) return { broken: undefined, undecided: [] }
   if (broken !== undefined) foundViolations.set(input, broken)
-  return { broken, undecided }
+  return { broken, undecided, cases: run.cases() }
 }

@@ -23,6 +23,8 @@ export interface Monitor {
   share: (() => ClockShare) | undefined
   holds: () => MonitorResult
   subjects: () => ReadonlyArray<ApiObject>
+  /** See `Reading`. */
+  undeclared: ReadonlySet<string> | undefined
   isDone: boolean
   /** True if users.ts decides it. */
   readonly isUsers: boolean

@@ -21,7 +21,6 @@ import { type Events, isPolled, Polls } from "#properties/harness/engine/check/p
 import { withReads } from "#properties/harness/engine/check/reads.ts"
 import { ReleasedObjects } from "#properties/harness/engine/check/released-objects.ts"
 import { Subscriptions } from "#properties/harness/engine/check/subscriptions.ts"
-import { Breaches } from "#properties/harness/engine/check/users/breaches.ts"
 import { UsersProperties } from "#properties/harness/engine/check/users.ts"
 import { UserView } from "#properties/harness/engine/check/user-view.ts"
 import type { Broken, BrokenAt } from "#properties/harness/engine/check/violation.ts"
@@ -53,7 +52,6 @@ export class Monitors {
   readonly users: UsersProperties
   readonly #history: History
   readonly #all: ReadonlyArray<Monitor>
-  readonly #breaches: Breaches
   readonly #findings: Findings
   readonly #obligations: Obligations
   readonly #endStates: EndStates
@@ -80,7 +78,6 @@ export class Monitors {
     this.#exempting = reportsWaived ? undefined : conditions
     this.#userView = properties.some(isUsers) ? new UserView() : undefined
     this.#all = properties.map((property, index) => this.#make(property, index))
-    this.#breaches = new Breaches(this.#all)
     this.#findings = new Findings(this.#history, this.released)
     this.#obligations = new Obligations(this.#all, this.#history, this.#findings, { keepsGoing, reportsAtOnce })
     this.#endStates = new EndStates(this.#all, this.#history, this.#findings)
@@ -92,24 +89,26 @@ export class Monitors {
     const monitor: Monitor = { property, index, onEvent: () => undefined, open: () => [], holds: () => undefined,
       isIdle: undefined, missed: undefined, share: undefined, subjects: () => [], isUsers: isUsers(property),
       isDone: false, cases: 0, exempted: new Map(), counted: new Map(), defects: defectsOf(property.id),
-      exemptedObjects: new Map(),
+      exemptedObjects: new Map(), undeclared: undefined,
       byDefect: new Map(), openings: property.kind === "leadsTo" && isBuiltIn(property) ? new Openings() : undefined }
     for (const part of monitor.defects.flatMap(({ uses = [] }) => uses)) this.#history.part(part)
     const giveUp = (cause: string): void => void this.givenUp.push({ id: property.id, cause })
     const instance = property.make(this.#history, giveUp,
       (exemption, objects) => countExemption(monitor, exemption, objects))
     const onEvent = typeof instance === "function" ? instance : instance.line?.bind(instance)
+    const hears = property.followsReads === true ? undefined : property.hears
     if (property.kind === "leadsTo" && !isBuiltIn(property)) {
       monitor.onEvent = (line) => onEvent?.(line) ?? firstObligation(monitor)
-      const hears = onEvent === undefined ? [...property.hears ?? [], "object."] : property.hears
-      this.#subscriptions.add(monitor, hears, property.renewals)
-    } else if (property.kind === "eventually" && monitor.isUsers && onEvent === undefined) {
+      this.#subscriptions.add(monitor, onEvent === undefined ? [...hears ?? [], "object."] : hears, property.renewals)
+    } else if (property.kind === "eventually" && monitor.isUsers && (onEvent === undefined || property.followsReads)) {
       // It is evaluated again after each change.
-      this.#subscriptions.add(monitor, ["object."], "none")
+      monitor.onEvent = onEvent ?? monitor.onEvent
+      this.#subscriptions.add(monitor, ["object.", ...onEvent === undefined ? [] : property.hears!], "none")
     } else if (onEvent !== undefined) {
       monitor.onEvent = onEvent
-      this.#subscriptions.add(monitor, property.hears, property.renewals)
+      this.#subscriptions.add(monitor, hears, property.renewals)
     }
+    if ("undeclared" in instance) monitor.undeclared = instance.undeclared
     if ("isIdle" in instance) monitor.isIdle = instance.isIdle
     if ("open" in instance) monitor.open = () => instance.open()
     if ("missed" in instance) Object.assign(monitor, { missed: instance.missed, share: instance.share })
@@ -129,8 +128,8 @@ export class Monitors {
       const { event } = lines[i]!
       if (event.type === "run.started" && !this.#isReplacement) this.#leaveOut(leftOutBy(event))
       if (!this.users.isEmpty) this.users.onEvent(lines[i]!)
-      this.#breaches.onEvent(lines[i]!)
       this.#history.onEvent(lines[i]!)
+      this.users.breaches.onEvent(given[i]!)
       this.released.onEvent(lines[i]!)
       this.#findings.fields.onEvent(lines[i]!)
       this.#subscriptions.route(lines[i]!, i)
@@ -146,13 +145,14 @@ export class Monitors {
       }
       group.count = 0
     }
-    for (const monitor of this.#breaches.takeNew()) this.#release(monitor)
+    for (const monitor of this.users.breaches.takeNew()) this.#release(monitor)
     for (const monitor of this.#obligations.monitors) {
       if (monitor.missed !== undefined) this.#obligations.reportMissed(monitor, found)
     }
     if (lines.length > 0) this.#history.asOf(lines[lines.length - 1]!)
     // The caller knows a violation's event by its identity.
-    return found.sort((a, b) => a[1].line.seq - b[1].line.seq || a[0] - b[0])
+    return found.filter(([index, broken]) => this.users.isBinding(this.#all[index]!, broken))
+      .sort((a, b) => a[1].line.seq - b[1].line.seq || a[0] - b[0])
       .map(([, broken]) => ({ ...broken, line: given[lines.indexOf(broken.line)] ?? broken.line }))
   }
 
@@ -195,7 +195,7 @@ export class Monitors {
     const { index, property } = monitor
     for (let i = 0; i < group.count && !monitor.isDone; i++) {
       const line = lines[group.indexes[i]!]!
-      if (property.assume !== undefined && this.#breaches.isBrokenAt(monitor, line.seq)) return
+      if (monitor.isUsers && this.users.breaches.isBrokenAt(monitor, line.seq)) return
       try {
         this.#history.asOf(line)
         const result = monitor.isUsers ? this.#feedUsers(monitor, line, into) : monitor.onEvent(line)
@@ -338,7 +338,7 @@ export class Monitors {
 
   /** By property, in their order: the cases that held, or the obligations that were opened. */
   get premises(): ReadonlyArray<number> {
-    return this.#all.map(({ cases }) => cases)
+    return this.#all.map((monitor) => this.users.breaches.countOf(monitor)?.premises ?? monitor.cases)
   }
 
   /** Omits `sometimes` properties, and those of components that the run did not start. */
@@ -350,7 +350,7 @@ export class Monitors {
       const paused = this.users.pausedWait(monitor)
       const { id, kind, whyUnexercised } = property
       if (kind === "sometimes" || this.#history.leftOut.has(id)) return []
-      const excluded = this.#breaches.countOf(monitor)
+      const excluded = this.users.breaches.countOf(monitor)
       if (excluded !== undefined) return [[id, excluded]]
       const doubt = property.whyUndecided?.(this.#history)
       if (doubt !== undefined) return [[id, { premises: 0, exempted: {}, whyUnexercised: doubt, isUndecided: true }]]

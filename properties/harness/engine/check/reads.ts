@@ -13,6 +13,7 @@ import {
   type Place,
   Proxies
 } from "#properties/framework/property/observation.ts"
+import { isViolation } from "#properties/framework/property/violation.ts"
 import { isBuiltIn } from "#properties/harness/engine/check/built-in.ts"
 import type { Broken, ObjectRead } from "#properties/harness/engine/check/violation.ts"
 
@@ -95,16 +96,17 @@ class LastCase implements Observer {
 /** Evaluates the violated case once more. */
 const evaluate = (property: Property, broken: Broken, history: History, observer: Observer): void => {
   const watched = observed(property, observer)
-  if (watched.kind === "always" && broken.line !== undefined) watched.make(history)(broken.line)
-  if (watched.kind === "eventually") watched.make(history).holds()
-  if (watched.kind !== "leadsTo") return
-  const { detail, each, while: premise } = callbacksOf(property)!
+  const { check, detail, each, while: premise } = callbacksOf(property)!
+  if (watched.kind === "eventually") return void watched.make(history).holds()
+  // An `always` property may also be violated at the change of another object that it has read.
+  if (watched.kind === "always" && broken.line !== undefined && isViolation(watched.make(history)(broken.line))) return
   const subject = history.now[each as Resource]?.get(broken.objects[0]?.uid ?? "")
   if (subject === undefined) return
   const proxies = new Proxies(observer)
   const context = proxies.ofContext(new Contexts(property, history).current())
   observer.begin(subject)
   premise?.(proxies.ofRoot(subject), context)
+  check?.(proxies.ofRoot(subject), context)
   detail?.(proxies.ofRoot(subject), context)
 }
 

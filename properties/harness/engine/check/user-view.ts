@@ -6,6 +6,7 @@ import type { Line } from "#model/events.ts"
 import { withZeroCounts } from "#model/internal/omitted-counts.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { isChange } from "#properties/framework/history.ts"
+import { UnknownRead } from "#properties/framework/property/reads.ts"
 import type { Monitor } from "#properties/harness/engine/check/monitor.ts"
 import { UnwrittenRead, UnwrittenReads } from "#properties/harness/engine/check/unwritten-reads.ts"
 
@@ -30,13 +31,13 @@ export class UserView {
     return { ...line, event: { ...event, object, ...(previous && { previous }) } } as Line
   }
 
-  /** Once the monitor has read an unwritten field, it gives up and claims nothing. */
+  /** Once the monitor has read an unwritten field or an unknown resource, it gives up and claims nothing. */
   guard(monitor: Monitor, giveUp: (cause: string) => void): void {
     let hasGivenUp = false
     const guarded = <Result>(evaluate: () => Result): Result | undefined => {
       if (hasGivenUp) return undefined
-      const result = this.#reads.resultOf(evaluate)
-      if (!(result instanceof UnwrittenRead)) return result
+      const result = this.#resultOf(evaluate)
+      if (!(result instanceof UnwrittenRead || result instanceof UnknownRead)) return result
       hasGivenUp = true
       giveUp(result.message)
       return undefined
@@ -45,6 +46,15 @@ export class UserView {
     monitor.onEvent = (line) => guarded(() => onEvent(line))
     monitor.open = () => guarded(() => [...open()]) ?? []
     monitor.holds = () => guarded(holds)
+  }
+
+  #resultOf<Result>(evaluate: () => Result): Result | UnwrittenRead | UnknownRead {
+    try {
+      return this.#reads.resultOf(evaluate)
+    } catch (error) {
+      if (error instanceof UnknownRead) return error
+      throw error
+    }
   }
 
   #ofObject(object: ApiObject): ApiObject {

@@ -273,3 +273,9 @@ export const inRelease = (input: RunInput, release: string = defaultRelease): Ru
   const kubernetes = nearestKnownRelease(release)
   return kubernetes === defaultRelease ? input : { ...input, topology: { kubernetes, ...input.topology } }
 }
+
+/** The resources of which Kubernetes' components write objects, and those of this cluster do not. */
+export const unwrittenIn = (topology: Topology): ReadonlyArray<"configmaps" | "endpoints" | "events"> => [
+  ...topology.events === true ? [] : ["endpoints", "events"] as const,
+  ...(topology.rootCertificate ?? topology.snapshot) === undefined ? ["configmaps"] as const : []
+]

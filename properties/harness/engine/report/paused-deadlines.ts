@@ -22,7 +22,8 @@ const linesOf = ({ id, paused }: Claim): ReadonlyArray<string> => {
 
 export const pausedFacts = (report: Checked): ReadonlyArray<Fact> => {
   const lines = pausedIn(report).flatMap(linesOf)
-  const advice = "a deadline pauses during faults; with duringFaults: true it counts plain time"
+  const advice =
+    "a deadline with `by` or duringFaults: false pauses during faults; duringFaults: true counts plain time"
   return listed("Paused", lines.length === 0 ? [] : [...lines, advice])
 }
 

@@ -88,7 +88,7 @@ export class Interests {
     this.resources = new Set(needsOf(property))
     if (property.kind === "leadsTo") {
       const length_s = typeof property.within === "number" ? Math.ceil(property.within / 1_000) : computedDeadline_s
-      this.deadline = { length_s, countsDuringFaults: property.duringFaults === true }
+      this.deadline = { length_s, countsDuringFaults: property.duringFaults !== false }
     }
     this.#excluded = excludedBy(property.assume)
     const source = withoutComments([premise, check].join("\n"))

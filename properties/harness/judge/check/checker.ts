@@ -59,6 +59,7 @@ export interface Options {
   readonly properties: ReadonlyArray<Property>
   /** The cluster's timers. Called at the start of each segment, when a recording's header has been read. */
   readonly limits?: () => Readonly<Limits>
+  /** If given, the user states that a cluster which is quiet for this long stays as it is. */
   readonly rest_ms?: number
   /** The sources that this kind of input can have. A property that needs another one is not run. Default: all. */
   readonly possibleSources?: ReadonlySet<Need>
@@ -146,7 +147,9 @@ export class ExternalChecker implements Sink {
     this.#monitors = new Monitors(this.#checked.map(({ property }) => property), given,
       { coverage, keepsGoing: true, reportsWaived: true, waived })
     this.#hasMalformed = false
-    this.disturbed(at_ms)
+    this.#monitors.users.breaches.isByComponent = (event) => this.writers.isByComponent(event)
+    this.#restartDeadlines(at_ms)
+    if (this.gaps.length > 0) this.#monitors.users.breaches.noteGap()
     this.#quiescentSince_ms = at_ms
     for (const checked of this.#checked) {
       const isLacking = (need: Need): boolean => !isSource(need) && !coverage!.wasListed(need)
@@ -204,6 +207,10 @@ export class ExternalChecker implements Sink {
   }
 
   disturbed(at_ms: number): void {
+    this.#restartDeadlines(at_ms)
+    if (this.#options.isOwn !== true) this.#monitors.users.breaches.noteMarkedFault()
+  }
+  #restartDeadlines(at_ms: number): void {
     this.#faultFreeSince_ms = at_ms
     // The phases of a simulated run decide when its deadlines count.
     if (this.#options.isOwn === true) return
@@ -416,7 +423,9 @@ export class ExternalChecker implements Sink {
   #endUsers(at_ms: number, isLast: boolean): void {
     if (!isLast && this.#options.isOwn !== true) return
     const { users } = this.#monitors
-    for (const broken of users.atEnd(at_ms, isLast && this.#isAtRest(at_ms))) this.#addOverdue(broken)
+    const rest = this.#options.rest_ms === undefined ? "brief" : "lasting"
+    const isAtRest = isLast && this.#isAtRest(at_ms)
+    for (const broken of users.atEnd(at_ms, isAtRest ? rest : undefined)) this.#addOverdue(broken)
     for (const { cause, id } of users.undecided) this.#markInconclusive(this.#activeWithId(id), `${id}: ${cause}`)
   }
 

@@ -109,8 +109,7 @@ export const propertyVerdict = (property: Property, evidence: Evidence): Verdict
   const doubt = findings.isEmpty ? doubtOf(check, evidence) : undefined
   if (doubt !== undefined) return { ...skipped, ...doubt }
 
-  const isExplained = findings.times === 0 && property.whyUnexercised !== undefined
-  const whyUnexercised = isExplained ? evidence.cases[id]?.whyUnexercised : undefined
+  const whyUnexercised = findings.times === 0 ? evidence.cases[id]?.whyUnexercised : undefined
   const paused = evidence.cases[id]?.paused
   return {
     ...skipped,

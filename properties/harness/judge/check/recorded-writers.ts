@@ -60,6 +60,7 @@ export class RecordedWriters {
   /** A distribution in one binary, or another implementation, has other names for its components. */
   #hasUsualNames = false
   readonly #unnamed = new WeakSet<Line["event"]>()
+  readonly #ofComponents = new WeakSet<Line["event"]>()
   /** By property. */
   readonly #unattributed = new Map<string, number>()
 
@@ -77,6 +78,7 @@ export class RecordedWriters {
       this.#unnamed.add(event)
       return line
     }
+    if (components.has(name)) this.#ofComponents.add(event)
     const isPodStatus =
       event.resource === "pods" && previous !== undefined && !equal(statusOf(object), statusOf(previous))
     // The guarantees about a pod's status hold whichever client writes it.
@@ -84,6 +86,10 @@ export class RecordedWriters {
     const mayBeComponent = !this.#hasUsualNames || components.has(name) || ofAgents.has(event.resource)
     if (mayBeComponent && !name.startsWith("kubectl")) return line
     return { ...line, event: { ...event, writer: externalWriter + name } }
+  }
+
+  isByComponent(event: Line["event"]): boolean {
+    return this.#ofComponents.has(event)
   }
 
   /** True if the violation blames a component for a write that another client may have made. It is then counted. */

@@ -128,7 +128,7 @@ export class UsersChecks {
   /** Like `end`, for a run of which only some events are left, and which ended at rest at this time. */
   endAt(end_ms: number): void {
     while (this.#nextCheck_ms < end_ms) this.#check()
-    for (const broken of this.#checks.monitors.users.atEnd(end_ms, true)) this.#checks.add(broken)
+    for (const broken of this.#checks.monitors.users.atEnd(end_ms, "lasting")) this.#checks.add(broken)
   }
 
   #check(): boolean {

@@ -33,7 +33,10 @@ const withRootCertificate = (topology: Topology): Topology =>
 type Selecting = Pick<Script, "expectations" | "steps">
 
 const selectedResources = ({ expectations = [], steps }: Selecting): ReadonlyArray<string> =>
-  [...expectations, ...steps].flatMap((one) => ("select" in one && writtenOnRequest.get(one.select.kind)) || [])
+  [...expectations.map(({ expectation }) => expectation), ...steps].flatMap(
+    // A kind may be qualified with its group.
+    (one) => ("select" in one && writtenOnRequest.get(one.select.kind.split(".")[0]!)) || []
+  )
 
 /** For the row "Not checked" of a script that selects Events. */
 export const unwrittenEvents = (script: Selecting): ReadonlyArray<string> =>

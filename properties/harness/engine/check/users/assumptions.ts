@@ -13,7 +13,7 @@ import type { Step } from "#model/events/steps.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import { isChange } from "#properties/framework/history.ts"
-import { isByUser } from "#properties/framework/history/clients.ts"
+import { isByKubectl } from "#properties/framework/history/clients.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 
 type Names = ReadonlyArray<Disturbance>
@@ -144,8 +144,8 @@ export class DisturbanceReader {
   /** The uids of the objects that have a finalizer. */
   readonly #held = new Set<string>()
 
-  /** Must receive every event of the trace, in order. */
-  namesAt(line: Line): Names {
+  /** Must receive every event of the trace, in order. `isByUser`: a write at this event counts as a user's. */
+  namesAt(line: Line, isByUser = isByKubectl(line)): Names {
     const { event } = line
     if (event.type === "fault.injected") {
       const name = faultNameOf(event.fault.type)
@@ -156,7 +156,7 @@ export class DisturbanceReader {
       const wasHeld = this.#held.delete(uid)
       const isHeld = event.resource !== "leases" && holdingFinalizers(event.object).length > 0
       if (isHeld && event.type !== "object.deleted") this.#held.add(uid)
-      return isByUser(line) ? ofWrite(line, wasHeld) : []
+      return isByUser ? ofWrite(line, wasHeld) : []
     }
     if (event.type !== "step.began") return []
     const { step } = event

@@ -1,4 +1,5 @@
 /** Decides the obligations of one `leadsTo` property of a user. docs/reference/meaning.md has the definition. */
+import type { Line } from "#model/events.ts"
 import type { History } from "#properties/framework/history.ts"
 import type { Period } from "#properties/framework/history/periods.ts"
 import type { LeadsTo, Obligation } from "#properties/framework/property.ts"
@@ -27,7 +28,7 @@ export class UsersDeadline {
   readonly #history: History
   readonly #findings: Findings
   readonly #faultFree: ReadonlyArray<Period>
-  readonly #countsDuringFaults: boolean
+  readonly #duringFaults: boolean | undefined
   /** No obligation that opens after a check is overdue sooner than this. */
   readonly #shortest_ms: number
   /** No obligation is overdue before this time. */
@@ -42,7 +43,7 @@ export class UsersDeadline {
     this.#history = history
     this.#findings = findings
     this.#faultFree = faultFree
-    this.#countsDuringFaults = duringFaults === true
+    this.#duringFaults = duringFaults
     this.#shortest_ms = typeof within === "number" ? Math.min(within, resolution_ms) : resolution_ms
   }
 
@@ -84,12 +85,15 @@ export class UsersDeadline {
     }
   }
 
-  /** The obligations that began no later than `opened_ms`, and whose deadlines are still running. */
-  pending(now_ms: number, opened_ms: number): ReadonlyArray<Obligation> {
-    const { from_ms = -Infinity } = this.#countsDuringFaults ? {} : (this.#faultFree.at(-1) ?? {})
+  /** The obligations that were opened no later than this event, and whose deadlines have not passed. */
+  pending(now_ms: number, last: Pick<Line, "at_ms" | "seq">): ReadonlyArray<Obligation> {
     try {
       return [...this.monitor.open()].filter((obligation) => {
-        if (obligation.since_ms > opened_ms) return false
+        const { seq, since_ms } = obligation
+        // A deadline may begin long after its obligation was opened.
+        const isLater = seq === undefined ? since_ms > last.at_ms && since_ms <= now_ms : seq > last.seq
+        if (isLater) return false
+        const { from_ms = -Infinity } = this.#isPlain(obligation) ? {} : (this.#faultFree.at(-1) ?? {})
         const { state } = this.#findings.deadlineOf(this.monitor, this.#counted(obligation), now_ms - 1, from_ms)
         return state === "pending"
       })
@@ -99,8 +103,12 @@ export class UsersDeadline {
     }
   }
 
+  #isPlain({ by }: Obligation): boolean {
+    return this.#duringFaults ?? by === undefined
+  }
+
   #counted(obligation: Obligation): Obligation {
-    return this.#countsDuringFaults ? inPlainTime(obligation) : obligation
+    return this.#isPlain(obligation) ? inPlainTime(obligation) : obligation
   }
 
   #violationOf({ from_ms, obligation }: Missed, now_ms: number): Broken {
@@ -114,10 +122,10 @@ export class UsersDeadline {
       const due_ms = obligation.since_ms + obligation.within_ms
       this.#due_ms = Math.min(this.#due_ms, due_ms)
       if (now_ms <= due_ms && obligation.exempt === undefined) continue
-      const periods = this.#countsDuringFaults ? allTime : this.#faultFree
+      const periods = this.#isPlain(obligation) ? allTime : this.#faultFree
       const period = this.#overdueIn(periods, this.#counted(obligation), now_ms)
       if (period !== undefined) missed.push({ obligation, from_ms: period.from_ms })
-      else if (!this.#countsDuringFaults) this.#notePause(obligation, now_ms)
+      else if (!this.#isPlain(obligation)) this.#notePause(obligation, now_ms)
     }
     return missed
   }

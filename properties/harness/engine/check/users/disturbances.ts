@@ -23,6 +23,7 @@ export class Disturbances {
   /** When the last write, fault or step was. The renewal of a Lease, an Event and a heartbeat are no writes. */
   changed_ms = 0
   lastEvent_ms = 0
+  lastSeq = -1
   readonly #machines = new RunObservations()
   /** The ids of the faults that have a duration and have not ended. */
   readonly #inForce = new Set<number>()
@@ -45,6 +46,7 @@ export class Disturbances {
   onEvent(line: Line): void {
     const { at_ms, chart, event } = line
     this.lastEvent_ms = at_ms
+    this.lastSeq = line.seq
     this.#machines.onEvent(line)
     if (chart === "run.fault" || event.type === "step.began" || endsQuiescence(line)) this.changed_ms = at_ms
     if (event.type === "run.started") this.#start(event, at_ms)

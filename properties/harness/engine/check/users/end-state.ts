@@ -3,7 +3,6 @@
  * definition.
  */
 import type { History } from "#properties/framework/history.ts"
-import { scheduledWork } from "#properties/framework/history/scheduled-work.ts"
 import { momentText } from "#properties/framework/moment-text.ts"
 import type { Eventually, Exemption } from "#properties/framework/property.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
@@ -11,7 +10,8 @@ import { needsOf } from "#properties/framework/required-events.ts"
 import type { EndStates } from "#properties/harness/engine/check/end-states.ts"
 import type { Monitor } from "#properties/harness/engine/check/monitor.ts"
 import { isSameFamily, mayAffectObject } from "#properties/harness/engine/check/users/families.ts"
-import type { Rounds } from "#properties/harness/engine/check/users/rounds.ts"
+import { round_min_ms, type Rounds } from "#properties/harness/engine/check/users/rounds.ts"
+import type { Schedules } from "#properties/harness/engine/check/users/schedules.ts"
 import type { Timer } from "#properties/harness/engine/check/users/timers.ts"
 import type { Broken } from "#properties/harness/engine/check/violation.ts"
 
@@ -22,18 +22,23 @@ export type Decision =
 
 const scheduled: Exemption = {
   name: "scheduled-work",
-  reason: "A CronJob never stops creating Jobs, so those that it creates after the last fault or step are not checked."
+  reason: "A CronJob never stops creating Jobs, so after one scheduled run a later Job is checked only once it ends."
 }
 
 /** The first round is for the cluster to converge, so a verdict that rests on rounds needs one more. */
 const rounds_min = 2
 
-export const pendingText = ({ name, object }: Timer): string => `the ${name} of ${nameOf(object)} was still pending`
+/** A recording may have days of changes, so it is evaluated at most this often. */
+const recordingSample_ms = 30_000
+
+export const pendingText = ({ createsWork, name, object }: Timer): string =>
+  `the ${name} of ${nameOf(object)}${createsWork ? ", which a step `trigger` can replace," : ""} was still pending`
 
 export class UsersEndState {
   readonly monitor: Monitor
   readonly #history: History
   readonly #endStates: EndStates
+  readonly #schedules: Schedules
   /** The last time at which the property became false. An exception counts as false until it decides the verdict. */
   #lastFall: Broken | undefined
   #falls = 0
@@ -47,8 +52,12 @@ export class UsersEndState {
   #ofRounds: "true" | "false" | "flapping" | undefined
   /** The most cases of one evaluation. An object that has since been deleted was a case too. */
   #cases = 0
+  /** In a recording: the object for which it has been false in every sample since this time. */
+  #recordedFall: { readonly uid: string | undefined; readonly at_ms: number } | undefined
+  #sampled_ms = -Infinity
 
-  constructor(monitor: Monitor, history: History, endStates: EndStates) {
+  constructor(monitor: Monitor, history: History, endStates: EndStates, schedules: Schedules) {
+    this.#schedules = schedules
     this.monitor = monitor
     this.#history = history
     this.#endStates = endStates
@@ -57,7 +66,7 @@ export class UsersEndState {
   /** Evaluates the property in the history's current state. */
   sample(): boolean {
     const { monitor } = this
-    const unlisted = scheduledWork(this.#history)
+    const unlisted = this.#schedules.exempt
     const isTrue = this.#history.without(unlisted, () => this.#endStates.isTrue(monitor))
     this.#cases = Math.max(this.#cases, isTrue ? monitor.cases : 1)
     monitor.cases = this.#cases
@@ -76,9 +85,23 @@ export class UsersEndState {
     return isTrue
   }
 
+  /** Takes the place of `sample` in an input that is no simulated run. */
+  sampleRecording(): void {
+    const { at_ms } = this.#history
+    if (at_ms < this.#sampled_ms + recordingSample_ms) return
+    this.#sampled_ms = at_ms
+    const { cases } = this.monitor
+    const broken = this.#violationNow()
+    // Only the last state decides, so an earlier one has no cases.
+    this.monitor.cases = cases
+    const uid = broken?.objects[0]?.uid
+    if (broken === undefined) this.#recordedFall = undefined
+    else if (this.#recordedFall === undefined || this.#recordedFall.uid !== uid) this.#recordedFall = { uid, at_ms }
+  }
+
   #violationNow(): Broken | undefined {
     const history = this.#history
-    return history.without(scheduledWork(history), () => this.#endStates.evaluate(this.monitor, history.at_ms))
+    return history.without(this.#schedules.exempt, () => this.#endStates.evaluate(this.monitor, history.at_ms))
   }
 
   /** Call it after `sample`. */
@@ -108,11 +131,21 @@ export class UsersEndState {
     return isSettled ? this.#unlessPending(this.#violationNow(), late) : undefined
   }
 
-  /** The verdict on an input that ends in the history's current state. */
-  decideAtEnd(pending: ReadonlyArray<Timer>): Decision {
+  /**
+   * The verdict on an input that ends in the history's current state. Work may still be running then, so a violation
+   * must have lasted for a round. `unchanged_ms`: for how long at least the cluster has been as it is.
+   */
+  decideAtEnd(pending: ReadonlyArray<Timer>, unchanged_ms: number): Decision {
     const broken = this.#violationNow()
     this.monitor.cases = Math.max(this.monitor.cases, this.#cases)
-    return this.#unlessPending(broken, pending)
+    const decision = this.#unlessPending(broken, pending)
+    if (decision.is !== "violated" || decision.broken.kind === "crash") return decision
+    const fall = this.#recordedFall
+    const isSameFall = fall !== undefined && fall.uid === decision.broken.objects[0]?.uid
+    const false_ms = Math.max(unchanged_ms, isSameFall ? this.#history.at_ms - fall.at_ms : 0)
+    if (false_ms >= round_min_ms) return decision
+    const lasted = `${Math.round(false_ms / 1_000)} s of the ${round_min_ms / 1_000} s that a violation needs`
+    return { is: "undecided", why: `${decision.broken.found}, but the input shows that for only ${lasted}` }
   }
 
   #flapping(): Broken | undefined {
@@ -134,11 +167,14 @@ export class UsersEndState {
     return objects.some((subject) => mayAffectObject(object, subject, this.#history))
   }
 
-  #mayFalsify({ isRemoval, object }: Timer): boolean {
-    if (isRemoval === true && (this.monitor.property as Eventually).isPerObject === true) return false
+  #mayFalsify({ createsWork, isRemoval, object }: Timer): boolean {
+    // An earlier Job shows what the next one does.
+    if (createsWork === true) return !this.#schedules.hasRun(object, -Infinity)
+    const { property, undeclared } = this.monitor
+    if (isRemoval === true && (property as Eventually).isPerObject === true && !undeclared?.size) return false
     // The object for which it has been false may not meet the premise now.
     if (this.#falls > 0) return true
-    const subjects = this.#history.without(scheduledWork(this.#history), this.monitor.subjects)
+    const subjects = this.#history.without(this.#schedules.exempt, this.monitor.subjects)
     return subjects.some((subject) => isSameFamily(object, subject, this.#history))
   }
 }

@@ -5,8 +5,6 @@ import { builtInKind } from "#model/kinds/catalogue.ts"
 import type { History } from "#properties/framework/history.ts"
 import { resourcesIn } from "#properties/framework/history/store.ts"
 import type { ObjectRef } from "#properties/framework/object-ref.ts"
-import type { Property } from "#properties/framework/property.ts"
-import { needsOf } from "#properties/framework/required-events.ts"
 
 /** An object of these kinds changes only with its owners, its dependents and its autoscaler. */
 const workloadKinds: ReadonlySet<string> = new Set(
@@ -38,13 +36,18 @@ const lineageOf = (object: ApiObject, history: History): ReadonlyArray<ApiObject
   return lineage
 }
 
-/** A CronJob's schedule changes only the CronJob. The Jobs that it goes on to create are exempt. */
+/** A CronJob's schedule changes only the CronJob. schedules.ts is about the Jobs that it goes on to create. */
 const isSchedule = (timed: ApiObject): boolean => timed.kind === "CronJob"
 
-/** False if the property reads only kinds that the timer of this object cannot change. */
-export const mayAffectProperty = (timed: ApiObject, property: Property, history: History): boolean => {
-  const kinds = needsOf(property).flatMap((need) => (need === "times" ? [] : (builtInKind(need)?.kind ?? "any")))
-  if (isSchedule(timed)) return kinds.length === 0 || kinds.includes("CronJob") || kinds.includes("any")
+/** False if a property with these needs reads only kinds that the timer cannot change. */
+export const mayAffectNeeds = (
+  { createsWork, object: timed }: { readonly createsWork?: true; readonly object: ApiObject },
+  needs: ReadonlyArray<string>,
+  history: History
+): boolean => {
+  const kinds = needs.flatMap((need) => (need === "times" ? [] : (builtInKind(need)?.kind ?? "any")))
+  const scheduled = createsWork ? ["CronJob", "Job", "Pod", "any"] : ["CronJob", "any"]
+  if (isSchedule(timed)) return kinds.length === 0 || kinds.some((kind) => scheduled.includes(kind))
   if (kinds.length === 0 || !workloadKinds.has(timed.kind)) return true
   const changed = ["Pod", ...lineageOf(timed, history).map(({ kind }) => kind)]
   if (timed.kind === "Deployment") changed.push("ReplicaSet")

@@ -8,7 +8,7 @@ import type { Timer } from "#properties/harness/engine/check/users/timers.ts"
 /** ASSUMED: the controllers react within this time. The slowest is the collection of a deleted Node's pods, in 80 s. */
 export const reaction_ms = 90_000
 /** Longer than a container's back-off (5 min) and a forced detach (6 min), with the reaction. */
-const round_min_ms = 450_000
+export const round_min_ms = 450_000
 const limit_min_ms = 7_200_000 // ASSUMED: an hour is a common TTL and a common schedule.
 const plannedLengths_max = 4
 /** A run goes on beyond its limit for a deadline of up to this length. */

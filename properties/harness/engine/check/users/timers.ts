@@ -23,6 +23,8 @@ export interface Timer {
   readonly until_ms?: number
   /** True if it only removes the object and its dependents. */
   readonly isRemoval?: true
+  /** True if it creates a Job. */
+  readonly createsWork?: true
 }
 
 const second_ms = 1_000
@@ -139,6 +141,9 @@ class TimerReader {
       if (reason === "CrashLoopBackOff") this.#add("next attempt", pod, exited_ms, podBackOff_ms_max + busy_ms)
       if (state?.running === undefined) continue
       const started_ms = this.#timeOf(state.running.startedAt)
+      // No object of a real cluster says how long a program runs.
+      const isWorking = pod.spec.restartPolicy !== "Always" && !this.#history.coverage.isComplete
+      if (isWorking) this.#addRetry("work", pod)
       if (busy_ms > 0) this.#add(run_ms === busy_ms ? "run time" : "start or probe", pod, started_ms, busy_ms)
       if ((program?.leaks_mib ?? 0) > 0) this.#addRetry("growing memory", pod)
     }

@@ -1,12 +1,13 @@
 /** The steps that change one object, as kubectl's commands do. */
 import { Clock, Effect } from "effect"
 import { Client } from "#impl/client.ts"
-import type { StepOf, Target, Warning } from "#model/events/steps.ts"
+import type { Step, StepOf, Target, Warning } from "#model/events/steps.ts"
 import type { Resource } from "#model/kinds.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
 import { isMissing } from "#model/objects/programs.ts"
 import { timeOf } from "#model/objects/time.ts"
+import { isAccepted } from "#properties/application/accepted.ts"
 import type { Workload } from "#properties/application/state.ts"
 import { stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
 import { stuckRollback } from "#properties/known-defects/stuck-rollback.ts"
@@ -92,7 +93,15 @@ export const trigger = ({ target: { name, namespace } }: StepOf<"trigger">, numb
 /** How long the operator watches a stuck StatefulSet before deleting the pod. */
 const patience_ms = 60_000 // ASSUMED
 
-/** After a rollback, an ordered StatefulSet waits for ever for its broken pod. Kubernetes' docs say to delete it. */
+/** True if the step rolls a StatefulSet back from a bad image. */
+export const mayStick = (step: Step): step is StepOf<"setImage"> =>
+  step.type === "setImage" && step.target.resource === "statefulsets" && step.for_ms !== undefined
+  && isMissing(step.image)
+
+/**
+ * After a rollback, an ordered StatefulSet waits for ever for its broken pod. Kubernetes' docs say to delete it. A run
+ * does that only if its script accepts this known defect for the StatefulSet.
+ */
 const workAround = ({ name, namespace }: Target, image: string, { state, wrote }: Stage): Action =>
   Effect.gen(function*() {
     const broken = () => {
@@ -132,14 +141,16 @@ export class Changes {
   }
 
   /** Succeeds with undefined if the workload has no such container. */
-  setImage({ container, for_ms, image, target }: StepOf<"setImage">, stage: Stage): Action<Action | undefined> {
+  setImage(step: StepOf<"setImage">, stage: Stage): Action<Action | undefined> {
+    const { container, for_ms, image, target } = step
     return Effect.flatMap(read(target), (workload) => {
       const current = workload.spec.template?.spec?.containers.find(({ name }) => name === container)?.image
       if (current === undefined) return Effect.succeed(undefined)
       const changed = this.#change(`${workload.metadata.uid}/${container}`, current, image, for_ms, (value) =>
         patch({ target, patch: { spec: { template: { spec: { containers: [{ name: container, image: value }] } } } } }))
-      const mayStick = target.resource === "statefulsets" && for_ms !== undefined && isMissing(image)
-      return Effect.map(changed, (rest) => mayStick ? Effect.andThen(rest, workAround(target, image, stage)) : rest)
+      const isRepaired = mayStick(step)
+        && isAccepted(stage.script.accepted ?? [], stuckRollback.name, subjectOf(workload))
+      return Effect.map(changed, (rest) => isRepaired ? Effect.andThen(rest, workAround(target, image, stage)) : rest)
     })
   }
 
