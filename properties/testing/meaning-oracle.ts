@@ -6,15 +6,19 @@ import type { Line } from "#model/events.ts"
 
 // oxlint-disable-next-line typescript/no-explicit-any -- The predicates of a test read any kind of object.
 type Item = any
-type Predicate = (object: Item) => boolean
+/** `nodeOf` gives the Node of a pod in the same state. */
+type Predicate = (object: Item, nodeOf: (pod: Item) => Item | undefined) => boolean
 
 export interface Formula {
-  readonly kind: "always" | "eventually" | "leadsTo" | "sometimes"
+  /** The `claim` of an "expectation" gets the list of all objects, and the rule is that of `always` without `from`. */
+  readonly kind: "always" | "eventually" | "expectation" | "leadsTo" | "sometimes"
   readonly resource: string
   readonly premise: Predicate
   readonly claim: Predicate
   readonly within_ms: number
-  readonly duringFaults: boolean
+  readonly duringFaults?: boolean
+  /** True if it assumes that the user scales nothing. */
+  readonly assumesNoScaling?: boolean
 }
 
 interface Interval {
@@ -22,32 +26,47 @@ interface Interval {
   readonly to_ms: number
 }
 
-interface Change {
+interface State {
+  readonly seq: number
   readonly at_ms: number
-  readonly uid: string
-  /** Undefined for a deletion. */
-  readonly object: Item | undefined
+  /** By resource, and then by uid. */
+  readonly objects: Readonly<Record<string, ReadonlyMap<string, Item> | undefined>>
 }
 
-const changesOf = (trace: ReadonlyArray<Line>, resource: string): ReadonlyArray<Change> => {
-  const changes: Array<Change> = []
-  for (const { at_ms, event } of trace as ReadonlyArray<Item>) {
-    if (!event.type.startsWith("object.") || event.resource !== resource) continue
-    const object = event.type === "object.deleted" ? undefined : event.object
-    changes.push({ at_ms, uid: event.object.metadata.uid, object })
+const statesOf = (trace: ReadonlyArray<Line>): ReadonlyArray<State> => {
+  const states: Array<State> = []
+  for (const { at_ms, event, seq } of trace as ReadonlyArray<Item>) {
+    if (!event.type.startsWith("object.") || event.resource === "leases") continue
+    const before = states.at(-1)?.objects ?? {}
+    const changed = new Map(before[event.resource])
+    if (event.type === "object.deleted") changed.delete(event.object.metadata.uid)
+    else changed.set(event.object.metadata.uid, event.object)
+    states.push({ seq, at_ms, objects: { ...before, [event.resource]: changed } })
   }
-  return changes
+  return states
 }
+
+const listIn = ({ objects }: State, resource: string): ReadonlyArray<Item> => [...(objects[resource]?.values() ?? [])]
+
+const meets = (predicate: Predicate, object: Item, state: State): boolean =>
+  predicate(object, (pod) => listIn(state, "nodes").find(({ metadata }) => metadata.name === pod.spec.nodeName))
+
+const casesIn = (state: State, { premise, resource }: Formula): ReadonlyArray<Item> =>
+  listIn(state, resource).filter((object) => meets(premise, object, state))
+
+const failingIn = (state: State, formula: Formula): ReadonlyArray<Item> =>
+  casesIn(state, formula).filter((object) => !meets(formula.claim, object, state))
 
 /** The maximal intervals in which one object meets the premise. */
-const waitsIn = (changes: ReadonlyArray<Change>, premise: Predicate, end_ms: number): ReadonlyArray<Interval> => {
+const waitsIn = (states: ReadonlyArray<State>, formula: Formula, end_ms: number): ReadonlyArray<Interval> => {
   const waits: Array<Interval> = []
   const since = new Map<string, number>()
-  for (const { at_ms, object, uid } of changes) {
-    const isWaiting = object !== undefined && premise(object)
-    if (isWaiting && !since.has(uid)) since.set(uid, at_ms)
-    if (!isWaiting && since.has(uid)) {
-      waits.push({ from_ms: since.get(uid)!, to_ms: at_ms })
+  for (const state of states) {
+    const waiting = casesIn(state, formula).map(({ metadata }) => metadata.uid)
+    for (const uid of waiting) if (!since.has(uid)) since.set(uid, state.at_ms)
+    for (const [uid, from_ms] of since) {
+      if (waiting.includes(uid)) continue
+      waits.push({ from_ms, to_ms: state.at_ms })
       since.delete(uid)
     }
   }
@@ -77,31 +96,70 @@ const faultFreeIn = (trace: ReadonlyArray<Line>): ReadonlyArray<Interval> => {
 const overlap_ms = (a: Interval, b: Interval): number => Math.min(a.to_ms, b.to_ms) - Math.max(a.from_ms, b.from_ms)
 
 export const missesDeadline = (trace: ReadonlyArray<Line>, formula: Formula): boolean => {
-  const waits = waitsIn(changesOf(trace, formula.resource), formula.premise, trace.at(-1)!.at_ms)
-  const counted = formula.duringFaults ? [{ from_ms: 0, to_ms: Infinity }] : faultFreeIn(trace)
+  const waits = waitsIn(statesOf(trace), formula, trace.at(-1)!.at_ms)
+  const counted = formula.duringFaults === false ? faultFreeIn(trace) : [{ from_ms: 0, to_ms: Infinity }]
   return waits.some((wait) => counted.some((period) => overlap_ms(wait, period) > formula.within_ms))
 }
 
-/** True if the claim is false of some object in some state from `from_ms` on. */
-const isFalseAfter = (changes: ReadonlyArray<Change>, { claim, premise }: Formula, from_ms: number): boolean => {
-  const failing = new Set<string>()
-  for (const { at_ms, object, uid } of changes) {
-    if (at_ms > from_ms && failing.size > 0) return true
-    if (object !== undefined && premise(object) && !claim(object)) failing.add(uid)
-    else failing.delete(uid)
+const isFinished = ({ status }: Item): boolean =>
+  status.conditions?.some(({ type }: Item) => type === "Complete" || type === "Failed") === true
+
+/** True if the claim is false in some state from `from_ms` on. A scenario has at most one CronJob. */
+const isFalseAfter = (trace: ReadonlyArray<Line>, formula: Formula, from_ms: number): boolean => {
+  const healed = trace.find(({ event }) => event.type === "phase.began" && event.phase === "healed")!
+  const earlierJobs = new Set<string>()
+  let hasScheduledRun = false
+  let isFalse = false
+  for (const state of statesOf(trace)) {
+    if (state.at_ms > from_ms && isFalse) return true
+    if (state.seq < healed.seq) for (const { metadata } of listIn(state, "jobs")) earlierJobs.add(metadata.uid)
+    const scheduled = listIn(state, "jobs").filter(
+      ({ metadata }) => metadata.ownerReferences !== undefined && !earlierJobs.has(metadata.uid)
+    )
+    hasScheduledRun ||= scheduled.some(isFinished)
+    const exempt = scheduled.filter((job) => hasScheduledRun && !isFinished(job)).map(({ metadata }) => metadata.uid)
+    isFalse = failingIn(state, formula).some(
+      ({ metadata }) => !exempt.includes(metadata.uid) && !exempt.includes(metadata.ownerReferences?.[0].uid)
+    )
   }
-  return failing.size > 0
+  return isFalse
 }
 
-/**
- * `repeatsFrom_ms`: from this time on, the trace shows only what the cluster would go on doing for ever. A `sometimes`
- * formula holds if it is reached.
- */
-export const holdsOn = (trace: ReadonlyArray<Line>, formula: Formula, repeatsFrom_ms: number): boolean => {
-  const { claim, kind, premise, resource } = formula
-  const changes = changesOf(trace, resource)
-  if (kind === "leadsTo") return !missesDeadline(trace, formula)
-  if (kind === "eventually") return !isFalseAfter(changes, formula, repeatsFrom_ms)
-  const cases = changes.filter(({ object }) => object !== undefined && premise(object))
-  return kind === "always" ? cases.every(({ object }) => claim(object)) : cases.length > 0
+/** The expression must be true once it has been true, and once the first step after the deployment has begun. */
+const meetsExpectation = (trace: ReadonlyArray<Line>, { claim, resource }: Formula): boolean => {
+  const started = trace.find(({ entity, event }) => event.type === "step.began" && entity === "1")!
+  const states = statesOf(trace).filter((state) => state.objects[resource] !== undefined)
+  const values = states.map((state) => meets(claim, listIn(state, resource), state))
+  const atStart = states.findLastIndex(({ seq }) => seq < started.seq)
+  const from = values.includes(true) ? Math.min(values.indexOf(true), atStart) : atStart
+  return !values.slice(from).includes(false)
+}
+
+const isByUser = ({ event }: Item): boolean => event.writer?.endsWith("kubectl") === true
+
+/** The pods that the user has deleted or evicted. */
+export const deletedByUser = (trace: ReadonlyArray<Line>): ReadonlyArray<string> =>
+  (trace as ReadonlyArray<Item>)
+    .filter((line) => isByUser(line) && line.event.resource === "pods")
+    .filter(({ event }) => event.type === "object.deleted" || event.object.metadata.deletionTimestamp !== undefined)
+    .map(({ event }) => event.object.metadata.name)
+
+const holdsOn = (trace: ReadonlyArray<Line>, formula: Formula, repeatsFrom_ms: number): boolean => {
+  if (formula.kind === "leadsTo") return !missesDeadline(trace, formula)
+  if (formula.kind === "eventually") return !isFalseAfter(trace, formula, repeatsFrom_ms)
+  if (formula.kind === "expectation") return meetsExpectation(trace, formula)
+  return formula.kind === "sometimes" || statesOf(trace).every((state) => failingIn(state, formula).length === 0)
+}
+
+/** `repeatsFrom_ms`: from this time on, the trace shows only what the cluster would go on doing for ever. */
+export const verdictOn = (
+  trace: ReadonlyArray<Line>,
+  formula: Formula,
+  repeatsFrom_ms: number
+): "held" | "inconclusive" | "violated" => {
+  const scales = (line: Item): boolean =>
+    isByUser(line) && line.event.previous?.spec?.replicas !== (line.event.previous && line.event.object.spec?.replicas)
+  const breach = formula.assumesNoScaling === true ? trace.findIndex(scales) : -1
+  if (!holdsOn(breach < 0 ? trace : trace.slice(0, breach), formula, repeatsFrom_ms)) return "violated"
+  return breach < 0 && statesOf(trace).some((state) => casesIn(state, formula).length > 0) ? "held" : "inconclusive"
 }

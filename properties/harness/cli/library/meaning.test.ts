@@ -6,17 +6,18 @@ import { rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import * as fc from "fast-check"
 import { afterAll, expect, it } from "vitest"
+import { propertiesOf } from "#properties/framework/expectations.ts"
 import { replay } from "#properties/harness/cli/commands/replay-trace.ts"
 import { traceOf } from "#properties/harness/engine/mode/checks.ts"
 import { Run } from "#properties/harness/engine/run.ts"
 import { fastest, inputOfScenario } from "#properties/harness/falsify/scenario-input.ts"
 import * as plimsoll from "#properties/library.ts"
 import { newDirectory, printedBy } from "#properties/testing/cli.ts"
-import { holdsOn, missesDeadline } from "#properties/testing/meaning-oracle.ts"
+import { deletedByUser, missesDeadline, verdictOn } from "#properties/testing/meaning-oracle.ts"
 import { make as makeRecorder } from "#traces/recorder.ts"
 
 const propertiesPerScenario = 10
-const cases = Number(process.env.PLIMSOLL_CASES ?? 80)
+const cases = Number(process.env.PLIMSOLL_CASES ?? 100)
 const seed = Number(process.env.PLIMSOLL_SEED ?? 1)
 /** Every generated timer has fired this long after the last step. Each loop then repeats within `observed_ms`. */
 const transient_ms = 14 * 60_000
@@ -38,14 +39,24 @@ const predicates = {
     unfailed: ({ status }) => status.phase !== "Failed",
     terminating: ({ metadata }) => metadata.deletionTimestamp !== undefined,
     staying: ({ metadata }) => metadata.deletionTimestamp === undefined,
-    fewRestarts: ({ status }) => (status.containerStatuses?.[0].restartCount ?? 0) < 4
+    fewRestarts: ({ status }) => (status.containerStatuses?.[0].restartCount ?? 0) < 4,
+    onCordoned: (pod, nodeOf) => nodeOf(pod)?.spec.unschedulable === true,
+    offCordoned: (pod, nodeOf) => nodeOf(pod)?.spec.unschedulable !== true,
+    offUnready: (pod, nodeOf) => nodeOf(pod) === undefined || has("Ready")(nodeOf(pod))
   },
   deployments: {
     any: () => true,
     available: has("Available"),
     unavailable: not(has("Available")),
     inTime: not(has("Progressing", "False")),
-    behind: ({ metadata, status }) => status.observedGeneration !== metadata.generation
+    behind: ({ metadata, status }) => status.observedGeneration !== metadata.generation,
+    single: ({ spec }) => spec.replicas === 1
+  },
+  statefulsets: {
+    any: () => true,
+    ready: ({ spec, status }) => status.readyReplicas === spec.replicas,
+    unready: ({ spec, status }) => status.readyReplicas !== spec.replicas,
+    single: ({ spec }) => spec.replicas === 1
   },
   jobs: {
     any: () => true,
@@ -60,17 +71,32 @@ const predicates = {
 const oneOf = fc.constantFrom
 const optional = (...values) => oneOf(undefined, ...values)
 
+/** Each in CEL and as a function. */
+const expressions = {
+  'objects.all(p, p.spec.containers[0].image == "web:2") && size(objects) > 0': (pods) =>
+    pods.length > 0 && pods.every(({ spec }) => spec.containers[0].image === "web:2"),
+  "size(objects) >= 2": (pods) => pods.length >= 2,
+  "size(objects) <= 1": (pods) => pods.length <= 1,
+  'objects.exists(p, condition(p, "Ready"))': (pods) => pods.some(has("Ready"))
+}
+
 const formulasAbout = (resource) => {
   const names = Object.keys(predicates[resource])
   return fc.record({
-    kind: oneOf("eventually", "leadsTo", "eventually", "leadsTo", "always", "sometimes"),
+    kind: oneOf("eventually", "leadsTo", "eventually", "leadsTo", "always", "always", "sometimes"),
     resource: fc.constant(resource),
-    premise: oneOf("any", ...names),
+    premise: fc.oneof(fc.constant("any"), oneOf(...names)),
     claim: oneOf(...names),
     within_ms: oneOf(2_000, 30_000, 90_000, 200_000),
-    duringFaults: fc.boolean()
+    duringFaults: optional(true, false),
+    declaresNodes: fc.boolean()
   })
 }
+
+/** Each scenario also gets every claim of these two short lists, which random choices would seldom pair with it. */
+const invariantsOf = (resource) =>
+  Object.keys(predicates[resource]).map((claim) => ({ kind: "always", resource, premise: "any", claim }))
+const expectations = Object.keys(expressions).map((claim) => ({ kind: "expectation", resource: "pods", claim }))
 
 const template = (restartPolicy) =>
   fc
@@ -89,6 +115,21 @@ const template = (restartPolicy) =>
       spec: { restartPolicy, terminationGracePeriodSeconds, containers: [{ name: "main", image }] }
     }))
 
+const replicated = (kind, fields) =>
+  fc.record({ template: template("Always"), minReadySeconds: optional(120), ...fields }).map((spec) => ({
+    apiVersion: "apps/v1",
+    kind,
+    metadata: { name: "web" },
+    spec: { ...spec, selector: { matchLabels: { app: "web" } } }
+  }))
+
+const jobSpec = fc.record({
+  template: template("Never"),
+  backoffLimit: oneOf(0, 2),
+  ttlSecondsAfterFinished: optional(200),
+  activeDeadlineSeconds: optional(300)
+})
+
 const workloads = {
   pods: fc.tuple(oneOf("Always", "Never").chain(template), optional(400)).map(([{ metadata, spec }, deadline]) => ({
     apiVersion: "v1",
@@ -96,22 +137,16 @@ const workloads = {
     metadata: { name: "web", ...metadata },
     spec: { ...spec, activeDeadlineSeconds: deadline }
   })),
-  deployments: fc
-    .record({ template: template("Always"), progressDeadlineSeconds: optional(200), minReadySeconds: optional(120) })
-    .map((spec) => ({
-      apiVersion: "apps/v1",
-      kind: "Deployment",
-      metadata: { name: "web" },
-      spec: { ...spec, selector: { matchLabels: { app: "web" } } }
-    })),
-  jobs: fc
-    .record({
-      template: template("Never"),
-      backoffLimit: oneOf(0, 2),
-      ttlSecondsAfterFinished: optional(200),
-      activeDeadlineSeconds: optional(300)
-    })
-    .map((spec) => ({ apiVersion: "batch/v1", kind: "Job", metadata: { name: "web" }, spec }))
+  deployments: replicated("Deployment", { progressDeadlineSeconds: optional(200) }),
+  statefulsets: replicated("StatefulSet", {}),
+  jobs: jobSpec.map((spec) => ({ apiVersion: "batch/v1", kind: "Job", metadata: { name: "web" }, spec })),
+  cronjobs: fc.tuple(oneOf("*/2 * * * *", "*/3 * * * *"), jobSpec).map(([schedule, spec]) => ({
+    apiVersion: "batch/v1",
+    kind: "CronJob",
+    metadata: { name: "web" },
+    // Each Job must end, so that the trace repeats in time.
+    spec: { schedule, jobTemplate: { spec: { ...spec, backoffLimit: 0, activeDeadlineSeconds: 60 } } }
+  }))
 }
 
 const duration = oneOf("3s", "40s", "150s", "400s")
@@ -125,40 +160,88 @@ const steps = fc.oneof(
   fc.constant({ drain: { node: "node-a1", timeout: "300s" } })
 )
 
-const trials = oneOf(...Object.keys(workloads)).chain((resource) =>
-  fc.record({
+const cordon = duration.map((time) => [
+  { patch: { target: "node/node-a1", patch: { spec: { unschedulable: true } } } },
+  { advance: time },
+  { uncordon: "node-a1" }
+])
+
+/** A user does each of these once, in any order. */
+const changesOf = (resource) => {
+  if (!("single" in (predicates[resource] ?? {}))) return fc.constant([])
+  const target = `${resource}/web`
+  const changes = [
+    [{ scale: { target, replicas: 2 } }],
+    [{ setImage: { target, image: "web:2" } }],
+    [{ setImage: { target, image: "missing/web:2", for: "150s" } }, { advance: "400s" }]
+  ]
+  return fc.shuffledSubarray(changes, { minLength: changes.length })
+}
+
+const trialsOf = (workload) => {
+  const resource = workload === "cronjobs" ? "jobs" : workload
+  return fc.record({
     seed: fc.integer({ min: 1, max: 1_000 }),
     nodes: oneOf(1, 2),
-    workload: workloads[resource],
+    workload: workloads[workload],
+    cordon,
+    changes: changesOf(resource),
     steps: fc.array(fc.tuple(steps, oneOf("1s", "20s", "100s")), { maxLength: 3 }),
     formulas: fc.array(oneOf(resource, resource, "pods", "pods", "nodes").chain(formulasAbout), {
       minLength: propertiesPerScenario,
       maxLength: propertiesPerScenario
     })
   })
-)
+}
 
-const scenarioOf = (trial) =>
-  JSON.parse(
-    JSON.stringify({
-      seed: trial.seed,
-      cluster: { nodes: trial.nodes },
-      steps: [{ apply: trial.workload }, ...trial.steps.flatMap(([step, advance]) => [{ advance }, step])]
-    })
-  )
+/** A workload that a user changes is deployed first. Any other one may meet a fault as it starts. */
+const scenarioOf = ({ changes, cordon: cordoning, nodes, seed: ownSeed, steps: faults, workload }) => {
+  const isDeployed = changes.length > 0
+  const all = [
+    isDeployed ? { advance: "1s" } : { apply: workload },
+    ...changes.flatMap((change) => [...change, { advance: "20s" }]),
+    ...faults.flatMap(([step, advance]) => [{ advance }, step]),
+    { advance: "20s" },
+    ...cordoning
+  ]
+  const scenario = { seed: ownSeed, cluster: { nodes }, manifests: isDeployed ? [workload] : undefined, steps: all }
+  return JSON.parse(JSON.stringify(scenario))
+}
 
-const formulaOf = ({ claim, premise, ...rest }) => ({
+const givenFormulasOf = ({ changes, formulas, workload }) => {
+  const twins = formulas
+    .filter(({ kind }) => kind === "leadsTo")
+    .map((formula) => ({ ...formula, duringFaults: formula.duringFaults === false ? undefined : false }))
+  const ofNodes = invariantsOf("pods").filter(({ claim }) => claim.startsWith("off"))
+  if (changes.length === 0) return [...formulas, ...twins, ...ofNodes]
+  const assuming = invariantsOf(`${workload.kind.toLowerCase()}s`).map((one) => ({ ...one, assumesNoScaling: true }))
+  return [...formulas, ...twins, ...ofNodes, ...assuming.slice(-2), ...expectations]
+}
+
+const formulaOf = ({ claim, premise = "any", ...rest }) => ({
   ...rest,
   premise: predicates[rest.resource][premise],
-  claim: predicates[rest.resource][claim]
+  claim: expressions[claim] ?? predicates[rest.resource][claim]
 })
 
-const propertyOf = ({ claim, duringFaults, kind, premise, resource, within_ms }, id) => {
-  const declaration = { id, says: id, each: resource, while: premise }
+const propertyOf = (given, name) => {
+  if (given.kind === "expectation") return propertiesOf({ name, select: { kind: "Pod" }, always: given.claim })[0]
+  const { assumesNoScaling, claim, declaresNodes, duringFaults, kind, premise, resource, within_ms } = formulaOf(given)
+  const callback =
+    (predicate) =>
+    (object, { now }) =>
+      predicate(object, ({ spec }) => now.nodes.named(spec.nodeName ?? ""))
+  const declaration = {
+    id: `generated.${name}`,
+    says: name,
+    each: resource,
+    while: callback(premise),
+    ...(declaresNodes && { needs: ["nodes"] }),
+    ...(assumesNoScaling && { assume: { never: ["scale"] } })
+  }
+  if (kind === "leadsTo") return plimsoll.leadsTo({ ...declaration, within_ms, duringFaults })
   if (kind === "sometimes") return plimsoll.sometimes(declaration)
-  if (kind === "leadsTo") return plimsoll.leadsTo({ ...declaration, within_ms, duringFaults, isOptional: true })
-  const declare = kind === "always" ? plimsoll.always : plimsoll.eventually
-  return declare({ ...declaration, check: claim, isOptional: true })
+  return (kind === "always" ? plimsoll.always : plimsoll.eventually)({ ...declaration, check: callback(claim) })
 }
 
 /** The input's events, for a fixed time that no property and no rule for the end of a run affects. */
@@ -171,12 +254,14 @@ const longTraceOf = (input) => {
   return { lines, repeatsFrom_ms: healed.at_ms + transient_ms }
 }
 
-const holdsUnlessThrown = async (check) => {
+const verdictOf = async (check) => {
   try {
     await check()
-    return true
+    return "held"
   } catch (error) {
-    if (error instanceof plimsoll.Violated && error.findings.every(({ kind }) => kind !== "crash")) return false
+    if (error instanceof plimsoll.Violated && error.findings.every(({ kind }) => kind !== "crash")) return "violated"
+    const isUnexercised = ({ message }) => message.includes("never exercised")
+    if (error instanceof plimsoll.Inconclusive && error.reasons.every(isUnexercised)) return "inconclusive"
     throw error
   }
 }
@@ -192,100 +277,106 @@ const traceFile = (input, lines) => {
   return file
 }
 
-const compared = { holds: 0, judge: 0, replay: 0, check: 0, run: 0, violated: 0, paused: 0 }
+const compared = { holds: 0, judge: 0, replay: 0, check: 0, run: 0, violated: 0, inconclusive: 0, paused: 0 }
 
 const compare = (mode, found, expected, { kind }, text) => {
-  expect(found, `${mode}: ${text}`).toBe(expected)
+  // An `eventually` property has its cases in the healed phase, and the oracle does not know when that ends.
+  const isAlike = kind === "eventually" && found === "inconclusive" && expected === "held"
+  expect.soft(isAlike ? expected : found, `${mode}: ${text}`).toBe(expected)
   compared[mode]++
-  if (mode === "holds" && !expected && kind !== "sometimes") compared.violated++
+  if (mode === "holds" && expected !== "held") compared[expected]++
 }
 
-/**
- * `holds` and `check` may end a run as soon as an `always` or `leadsTo` property has nothing open, so the oracle gets
- * the trace of that run. The other verdicts must be those of the long trace.
- */
+const ofJudge = ({ times, verdict }) => (verdict === "broken" ? "violated" : times > 0 ? "held" : "inconclusive")
+
+/** The real kubectl writes under another name than a built-in step. */
+const withRealKubectl = (line) =>
+  line.event.writer === "kubectl" ? { ...line, event: { ...line.event, writer: "external/kubectl" } } : line
+
+/** Each mode must give the verdict of the long trace. */
 const compareOnFastInput = async (input, described) => {
   const { lines, repeatsFrom_ms } = longTraceOf(input)
+  if (!input.script.steps.some(({ type }) => type === "drain")) expect.soft(deletedByUser(lines)).toEqual([])
   const properties = described.map(({ property }) => property)
   const only = properties.map(({ id }) => id)
-  const { undecided, verdicts } = await plimsoll.judge(traceFile(input, lines), { properties, only })
+  const trace = traceFile(input, lines.map(withRealKubectl))
+  const { undecided, verdicts } = await plimsoll.judge(trace, { properties, only })
   for (const [index, { formula, property, text }] of described.entries()) {
-    const expected = holdsOn(lines, formula, repeatsFrom_ms)
-    const { paused, verdict } = verdicts.find(({ id }) => id === property.id)
-    const unmet = formula.kind === "sometimes" ? "not judged" : "broken"
+    const expected = verdictOn(lines, formula, repeatsFrom_ms)
+    const verdict = verdicts.find(({ id }) => id === property.id)
     // The long trace may end before the rounds that a loop needs. The run's own trace, below, has those.
-    const isTooShort = formula.kind === "eventually" && undecided.some((reason) => reason.startsWith(`${property.id}:`))
-    if (!isTooShort) compare("judge", verdict, expected ? "held" : unmet, formula, text)
-    if (formula.kind === "leadsTo" && expected) {
-      expect(paused !== undefined, `paused: ${text}`).toBe(missesDeadline(lines, { ...formula, duringFaults: true }))
-      compared.paused += Number(paused !== undefined)
+    const isTooShort = undecided.some((reason) => reason.startsWith(`${property.id}:`))
+    if (!isTooShort) compare("judge", ofJudge(verdict), expected, formula, text)
+    if (formula.kind === "leadsTo" && expected === "held") {
+      const isLate = missesDeadline(lines, { ...formula, duringFaults: true })
+      expect.soft(verdict.paused !== undefined, `paused: ${text}`).toBe(isLate)
+      compared.paused += Number(isLate)
     }
     if (formula.kind === "sometimes") continue
 
     const own = []
-    const held = await holdsUnlessThrown(() => plimsoll.holds([property], { record: (line) => own.push(line) })(input))
-    const ofOwnRun = formula.kind === "eventually" ? expected : holdsOn(own, formula, Infinity)
-    compare("holds", held, ofOwnRun, formula, text)
+    const held = await verdictOf(() => plimsoll.holds([property], { record: (line) => own.push(line) })(input))
+    compare("holds", held, expected, formula, text)
     if (isTooShort) {
       const judged = await plimsoll.judge(traceFile(input, own), { properties: [property], only: [property.id] })
-      compare("judge", judged.verdicts[0].verdict, expected ? "held" : "broken", formula, text)
+      compare("judge", ofJudge(judged.verdicts[0]), expected, formula, text)
     }
     if (index === 0) {
       const options = { properties: [property], only: [property.id], runs: 1, shrinkSeconds: 0, out: directory }
-      const check = () => plimsoll.check({ ...options, inputs: fc.constant(input) }).catch(unlessUnexercised)
-      // Its run is at least as long as that of `holds`, so it may also reach a later violation of the long trace.
-      const checked = await holdsUnlessThrown(check)
-      compare("check", checked, checked ? ofOwnRun : ofOwnRun && expected, formula, text)
+      compare(
+        "check",
+        await verdictOf(() => plimsoll.check({ ...options, inputs: fc.constant(input) })),
+        expected,
+        formula,
+        text
+      )
     }
     if (index === 1) {
       const flags = { file: traceFile(input, []), json: true, choice: { properties: [property], only: [property.id] } }
       const { stdout } = await printedBy(() => replay(flags))
-      compare("replay", JSON.parse(stdout).verdict === "held", expected, formula, text)
+      compare("replay", JSON.parse(stdout).verdict === "held", expected !== "violated", formula, text)
     }
   }
-}
-
-const unlessUnexercised = (error) => {
-  const isUnexercised = error instanceof plimsoll.Inconclusive && error.reasons.every(({ claim }) => claim)
-  if (!isUnexercised) throw error
 }
 
 /** `run` has the whole control plane, and so another trace. The selection must not change a verdict. */
 const compareWithRun = async (scenario, described) => {
   const { lines, repeatsFrom_ms } = longTraceOf(inputOfScenario(scenario))
   const checked = described.filter(({ formula }) => formula.kind !== "sometimes")
-  const holding = checked.filter(({ formula }) => holdsOn(lines, formula, repeatsFrom_ms))
-  const run = (selected, allProperties) => {
+  const violated = checked.filter(({ formula }) => verdictOn(lines, formula, repeatsFrom_ms) === "violated")
+  const others = checked.filter((one) => !violated.includes(one))
+  const isViolated = async (selected, allProperties) => {
     const properties = selected.map(({ property }) => property)
     const given = { ...scenario, only: properties.map(({ id }) => id) }
-    const options = { properties, allProperties, out: directory }
-    return holdsUnlessThrown(() => plimsoll.scenario(given, options).catch(unlessUnexercised))
+    return (
+      (await verdictOf(() => plimsoll.scenario(given, { properties, allProperties, out: directory }))) === "violated"
+    )
   }
-  if (holding.length > 0) {
-    compare("run", await run(holding, false), true, {}, holding.map(({ text }) => text).join("\n"))
-    compared.run += holding.length - 1
+  if (others.length > 0) {
+    compare("run", await isViolated(others, false), false, {}, others.map(({ text }) => text).join("\n"))
   }
-  for (const [index, one] of checked.filter((other) => !holding.includes(other)).entries()) {
-    compare("run", await run(index === 0 ? [one, ...holding] : [one], index === 1), false, one.formula, one.text)
+  for (const [index, one] of violated.slice(0, 3).entries()) {
+    compare("run", await isViolated(index === 0 ? [one, ...others] : [one], index === 1), true, one.formula, one.text)
   }
 }
 
 it(`gives the oracle's verdict in ${cases} cases`, { timeout: 0 }, async () => {
-  let count = 0
-  const property = fc.asyncProperty(trials, async (trial) => {
+  const names = Object.keys(workloads)
+  const numRuns = Math.ceil(cases / propertiesPerScenario / names.length)
+  const trials = names.flatMap((name, index) =>
+    fc.sample(trialsOf(name), { seed: seed + index, numRuns, unbiased: true })
+  )
+  for (const [count, trial] of trials.entries()) {
     const scenario = scenarioOf(trial)
-    const twins = trial.formulas
-      .filter(({ kind }) => kind === "leadsTo")
-      .map((formula) => ({ ...formula, duringFaults: !formula.duringFaults }))
-    const described = [...trial.formulas, ...twins].map((given, index) => {
-      const formula = formulaOf(given)
-      return { formula, property: propertyOf(formula, `generated.p${index}`), text: JSON.stringify(given) }
-    })
+    const described = givenFormulasOf(trial).map((given, index) => ({
+      formula: formulaOf(given),
+      property: propertyOf(given, `p${index}`),
+      text: `${JSON.stringify(given)} in ${JSON.stringify(scenario)}`
+    }))
     const properties = described.map((one) => one.property)
     await compareOnFastInput(fastest(inputOfScenario(scenario), properties), described)
-    if (count++ % 20 === 0) await compareWithRun(scenario, described)
-  })
-  await fc.assert(property, { seed, numRuns: cases / propertiesPerScenario, endOnFailure: true, unbiased: true })
+    if (count % 20 === 2) await compareWithRun(scenario, described)
+  }
   process.stderr.write(`compared with the oracle: ${JSON.stringify(compared)}\n`)
   for (const [mode, times] of Object.entries(compared)) expect(times, mode).toBeGreaterThan(0)
 })
