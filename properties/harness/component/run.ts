@@ -23,6 +23,7 @@ import { componentReport } from "#properties/harness/component/report.ts"
 import { playerFor } from "#properties/harness/component/worker.ts"
 import { kubernetesFor, withConfirmations } from "#properties/harness/external/confirm/confirm.ts"
 import { tracedFindings } from "#properties/harness/component/traced-findings.ts"
+import { survivingWorkers, type WorkersContext } from "#properties/harness/engine/mode/lost-workers.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { olderCommand, type Source } from "#properties/harness/controller/older-version.ts"
 import { clockOf, type Program, withProgram } from "#properties/harness/external/program.ts"
@@ -148,12 +149,12 @@ const confirmed = async (
   return withConfirmations(report, { ...kubernetes, commands }, prepare, context)
 }
 
-const checkProgram = (setup: Setup, program: Program, context: ModeContext): Promise<Report> =>
+const checkProgram = (setup: Setup, program: Program, context: WorkersContext): Promise<Report> =>
   Effect.gen(function* () {
     const { filter, own, properties } = setup
     const plan = yield* planFor(setup, program, context)
     const { describeCorpus, inputs } = openInputs(plan)
-    const play = yield* playerFor(plan.cast, own, plan.jobs)
+    const play = yield* playerFor(plan.cast, own, plan.jobs, context.onWorkerLost)
     const tally = new Tally(plan.code)
     const session = { play, context, tally, failedFast: new AbortController() }
     const suite = yield* Effect.promise(() => new SuiteCampaign(plan, session).run())
@@ -214,7 +215,8 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
     selected,
     optional
   }
-  const check = (program: Program): Promise<Report> => checkProgram(setup, program, context)
+  const check = (program: Program): Promise<Report> =>
+    survivingWorkers(context, (later) => checkProgram(setup, program, later))
   const options = { ...flags, ...buildOptionsOf(flags) }
   const adapter = usesAdapter(flags) ? adapterProgram(replaced, options, context) : undefined
   return withProgram(options, context, check, adapter).catch((error: NodeJS.ErrnoException) => {

@@ -15,7 +15,12 @@ import { Stalled } from "#properties/harness/external/virtual-time/stall.ts"
 type Reply = Outcome | { readonly stalled: string }
 
 /** At most `jobs` runs may be open at one time. */
-export const playerFor = (cast: Cast, choice: Choice, jobs: number): Effect.Effect<Play, never, Scope.Scope> =>
+export const playerFor = (
+  cast: Cast,
+  choice: Choice,
+  jobs: number,
+  onLost: (reason: string) => void
+): Effect.Effect<Play, never, Scope.Scope> =>
   Effect.gen(function* () {
     if (jobs === 1 || cast.clock === "real") {
       const player = new Player(cast, choice)
@@ -24,7 +29,8 @@ export const playerFor = (cast: Cast, choice: Choice, jobs: number): Effect.Effe
     const delegate = yield* taskWorkers<Task, Reply>({
       args: ["check", "--worker", "component"],
       setup: cast,
-      count: jobs
+      count: jobs,
+      onLost
     })
     return async (task: Task, signal: AbortSignal) => {
       const reply = await Effect.runPromise(delegate(task, signal))

@@ -11,6 +11,7 @@ import { checkWaivers, waiverFor } from "#properties/harness/controller/waivers.
 import { controllerReport } from "#properties/harness/controller/report.ts"
 import { runnerOf } from "#properties/harness/controller/worker.ts"
 import { refuseInvalid } from "#properties/harness/manifests/sources.ts"
+import { survivingWorkers, type WorkersContext } from "#properties/harness/engine/mode/lost-workers.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { olderCommand } from "#properties/harness/controller/older-version.ts"
 import { clockOf, hasVirtualBinary, type Program, withProgram } from "#properties/harness/external/program.ts"
@@ -94,7 +95,7 @@ interface Setup extends Pick<CampaignOptions, "seed" | "types"> {
   readonly namedFaults: CampaignOptions["types"]
 }
 
-const campaignOf = (setup: Setup, program: Program, context: ModeContext): Promise<Campaign> =>
+const campaignOf = (setup: Setup, program: Program, context: WorkersContext): Promise<Campaign> =>
   Effect.gen(function* () {
     const { flags, input, namedFaults, requirements, seed, types } = setup
     const { application, checks, choice, faults, samples, shipped, steps } = input
@@ -134,7 +135,7 @@ const campaignOf = (setup: Setup, program: Program, context: ModeContext): Promi
       types,
       faults,
       width,
-      run: yield* runnerOf(workload, input.choiceSource, width),
+      run: yield* runnerOf(workload, input.choiceSource, width, context.onWorkerLost),
       shard: shardOf(flags.shard),
       failFast: flags.failFast,
       selfCheck: flags.selfCheck && clockOf(program) === "virtual",
@@ -147,7 +148,7 @@ const campaignOf = (setup: Setup, program: Program, context: ModeContext): Promi
     return yield* Effect.promise(() => checkOperator(options))
   }).pipe(Effect.scoped, Effect.runPromise)
 
-export const checkController = async (flags: ControllerFlags, context: ModeContext): Promise<Report> => {
+const check = async (flags: ControllerFlags, context: WorkersContext): Promise<Report> => {
   requirePosix("checking a controller")
   shardOf(flags.shard)
   const faultList = parseFaultList(flags.faults ?? "all", { faults: faultTypes })
@@ -187,3 +188,6 @@ export const checkController = async (flags: ControllerFlags, context: ModeConte
     }
   )
 }
+
+export const checkController = (flags: ControllerFlags, context: ModeContext): Promise<Report> =>
+  survivingWorkers(context, (later) => check(flags, later))

@@ -35,13 +35,14 @@ const withoutContent = ({ external: _external, script: _script, ...input }: RunI
 export const runnerOf = (
   { choice: _choice, ...workload }: Workload,
   source: ChoiceSource,
-  jobs: number
+  jobs: number,
+  onLost: (reason: string) => void
 ): Effect.Effect<Runner, never, Scope.Scope> =>
   Effect.gen(function* () {
     if (jobs === 1 || workload.virtual === undefined) return runTrial
     const setup: Setup = { workload, source }
     const args = ["check", "--worker", "controller"]
-    const delegate = yield* taskWorkers<Task, Outcome>({ args, setup, count: jobs, youngGeneration_mib: 32 })
+    const delegate = yield* taskWorkers<Task, Outcome>({ args, setup, count: jobs, onLost, youngGeneration_mib: 32 })
     return async (plan: TrialPlan, signal: AbortSignal) => {
       const { workload: own, ...rest } = plan
       const { application, initial, isGenerated, scheduled = [], shipped, steps, world = defaultWorld } = own

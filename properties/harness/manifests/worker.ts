@@ -128,12 +128,14 @@ const inThisProcess = (setup: Setup, choice: Choice): Plan["run"] => (task, sign
 const youngGeneration_mib = 32
 
 /** At most `jobs` runs may be open at one time. */
-export const runnerOf = (setup: Setup, choice: Choice, jobs: number): Effect.Effect<Plan["run"], never, Scope.Scope> =>
+export const runnerOf = (
+  setup: Setup, choice: Choice, jobs: number, onLost = (reason: string): void => { throw new Error(reason) }
+): Effect.Effect<Plan["run"], never, Scope.Scope> =>
   Effect.gen(function* () {
     const runHere = inThisProcess(setup, choice)
     if (jobs === 1) return runHere
     const args = ["check", "--worker", "manifests"]
-    const delegate = yield* taskWorkers<Task, Outcome>({ args, setup, count: jobs, youngGeneration_mib })
+    const delegate = yield* taskWorkers<Task, Outcome>({ args, setup, count: jobs, onLost, youngGeneration_mib })
     return async (task: Task, signal: AbortSignal) => {
       const outcome = signal.aborted ? undefined : await Effect.runPromise(delegate(task, signal))
       // With an aborted signal, this gives the outcome of a run that was stopped at its start.

@@ -5,7 +5,6 @@ import { stopSignal, whenAborted } from "#properties/harness/engine/processes/si
 import {
   listenToParent,
   sendToParent,
-  wasInterrupted,
   type WorkerOptions,
   workerProcess
 } from "#properties/harness/engine/processes/worker.ts"
@@ -21,13 +20,18 @@ type Reply<Result> = { readonly id: number } & (
   | { readonly type: "badInput" | "defect"; readonly message: string }
 )
 
-/** After the signal aborts, the result is what the worker has by then, or undefined if it does not respond soon. */
+/**
+ * After the signal aborts, the result is what the worker has by then, or undefined if it does not respond soon. It is
+ * also undefined after `onLost`.
+ */
 export type Delegate<Task, Result> = (task: Task, signal: AbortSignal) => Effect.Effect<Result | undefined, BadInput>
 
 export interface TaskWorkerOptions extends Omit<WorkerOptions<unknown>, "onMessage"> {
   readonly count: number
   /** Each worker receives this before its first task. */
   readonly setup: unknown
+  /** Called if a signal has ended a worker that has a task. The caller must then stop, as its results are incomplete. */
+  readonly onLost: (reason: string) => void
 }
 
 const stoppedReply_max_ms = 400
@@ -51,8 +55,10 @@ const taskWorker = <Task, Result>(
     const send: (request: Request<unknown, Task>) => void = worker.send
     send({ type: "setup", setup: options.setup })
     const ended = Effect.map(worker.ended, (status) => {
-      if (wasInterrupted(status)) return undefined
-      throw new Error(`a worker ended ${describeExit(status)} before its run did`)
+      const reason = `a worker ended ${describeExit(status)} before its run did`
+      if (status.signal === null) throw new Error(reason)
+      options.onLost(reason)
+      return undefined
     })
     return (task: Task, signal: AbortSignal) =>
       Effect.suspend(() => {

@@ -1,0 +1,29 @@
+/** Runs `plimsoll check` with two workers, of which each is killed when it gets its second task. */
+import { spawn } from "node:child_process"
+import { once } from "node:events"
+import { rmSync } from "node:fs"
+import { text } from "node:stream/consumers"
+import type { Ended } from "#properties/testing/cli.ts"
+import { launcher, newDirectory } from "#properties/testing/cli.ts"
+
+/** A worker inherits Node's flags. A listener of its own would take the messages that arrive before the worker listens. */
+const killer = (signal: NodeJS.Signals): string => `
+  const emit = process.emit
+  let tasks = 0
+  process.emit = function (name, message, ...others) {
+    if (name === "message" && message.type === "task" && ++tasks === 2) {
+      process.removeAllListeners("${signal}")
+      return process.kill(process.pid, "${signal}")
+    }
+    return emit.call(this, name, message, ...others)
+  }`
+
+export const checkWithKilledWorker = async (signal: NodeJS.Signals, ...args: ReadonlyArray<string>): Promise<Ended> => {
+  const out = newDirectory()
+  const preload = `data:text/javascript,${encodeURIComponent(killer(signal))}`
+  const flags = ["--jobs=2", "--seed=1", "--json", `--out=${out}`]
+  const child = spawn(process.execPath, ["--import", preload, launcher, "check", ...flags, ...args])
+  const [stdout, stderr, [status]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")])
+  rmSync(out, { recursive: true })
+  return { status, stdout, stderr }
+}
