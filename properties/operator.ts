@@ -5,7 +5,7 @@
 import { replaceable } from "#model/events/replaceable.ts"
 import { always, type Property } from "#properties/framework/property.ts"
 
-/** These give warnings, unless --only names them. */
+/** These are violations only if --only names them. `workload-ready` is otherwise inconclusive, and the others warn. */
 const advisorySentences = {
   "operator.nothing-retained": "nothing depends on the history, not even immutable fields and credentials",
   "operator.validates-spec": "no accepted spec has a value that Kubernetes refuses in the controller's objects",

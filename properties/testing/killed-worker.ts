@@ -6,7 +6,7 @@ import { text } from "node:stream/consumers"
 import type { Ended } from "#properties/testing/cli.ts"
 import { launcher, newDirectory } from "#properties/testing/cli.ts"
 
-/** A worker inherits Node's flags. A listener of its own would take the messages that arrive before the worker listens. */
+/** A worker inherits Node's flags. A listener would take the messages that arrive before the worker listens. */
 const killer = (signal: NodeJS.Signals): string => `
   const emit = process.emit
   let tasks = 0

@@ -29,12 +29,15 @@ import { externalOnly } from "#properties/replaced.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import type { SuiteOutcome } from "#properties/harness/component/suite-campaign.ts"
 import {
+  type CaseRow,
   caseRows,
   skippedRemark,
   suiteFacts,
   suiteOpening,
   suiteUndecided
 } from "#properties/harness/component/suite-report.ts"
+import { unplayedRequests, withIdOrGroup } from "#properties/harness/component/unplayed-requests.ts"
+import { currentId } from "#properties/harness/cases/suites.ts"
 import {
   unusedWaiver,
   type WaivedCondition,
@@ -136,7 +139,9 @@ const factsOf = (
   ]
 }
 
-const undecidedOf = ({ suite, tally: { runs, stalls } }: Checked, { signal }: ModeContext): ReadonlyArray<string> => {
+const undecidedOf = (checked: Checked, { signal }: ModeContext): ReadonlyArray<string> => {
+  const { suite, tally } = checked
+  const { runs, stalls } = tally
   const complete = runs.filter(({ isInterrupted }) => !isInterrupted)
   const hasCase = [...suite.results.values()].some(({ status }) => status !== "skipped")
   if (complete.length === 0 && !hasCase) return [...suiteUndecided(suite), "stopped before a run was complete"]
@@ -147,10 +152,22 @@ const undecidedOf = ({ suite, tally: { runs, stalls } }: Checked, { signal }: Mo
   const others = reasons.length - undecidedExamples_max
   return [
     ...suiteUndecided(suite),
+    ...unplayedCases(checked),
     ...reasons.slice(0, undecidedExamples_max),
     ...(others > 0 ? [`${plural(others, "more run")} could not be checked completely`] : []),
     ...(signal.aborted ? ["the campaign was interrupted"] : [])
   ]
+}
+
+/** Another shard may have the cases that this one lacks. */
+const unplayedCases = ({ plan, suite }: Checked): ReadonlyArray<string> => {
+  const { flags, shard } = plan
+  const rows = caseRows(plan.suite, suite)
+  const rowsOf = (name: string): ReadonlyArray<CaseRow> => withIdOrGroup(rows, currentId(name))
+  return unplayedRequests(
+    flags.case.filter((name) => shard.count === 1 || rowsOf(name).length > 0),
+    rowsOf
+  )
 }
 
 /** --fail-on new allows such a violation, but the check cannot say that the change is not its cause. */

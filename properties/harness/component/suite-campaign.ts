@@ -262,7 +262,7 @@ export class SuiteCampaign {
     for (const [one, result] of results) {
       if (result.status !== "failed") this.#results.set(one, result)
       else if (own.includes(result.broken)) {
-        this.#results.set(one, skipped(`Plimsoll's own violation of ${result.broken.id} ended it`, false))
+        this.#results.set(one, skipped(`Plimsoll's own violation of ${result.broken.id} ended it`, true))
       } else if (ending.includes(result.broken)) {
         this.#results.set(one, skipped(`it violates ${result.broken.id}, which is left out`, false))
       } else if (!isShared) await this.#failures.addOwn({ owner: one, attempt, outcome, violations: counted })

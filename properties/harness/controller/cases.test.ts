@@ -1,4 +1,4 @@
-/** The rows of traces/fixtures/cases about operators, false alarms and corrected reports. */
+/** The rows of traces/fixtures/cases about operators, skipped input, false alarms and corrected reports. */
 import { readdirSync, rmSync } from "node:fs"
 import { afterAll, describe, expect, it } from "vitest"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
@@ -7,7 +7,7 @@ import { casesOf, copyOfCases, inDirectory } from "#properties/testing/cases.ts"
 const tablesBelow = (folder) =>
   readdirSync(packageFile(`traces/fixtures/cases/${folder}`)).map((name) => `${folder}/${name}`)
 
-const tables = ["operators", "blame", ...tablesBelow("alarms"), ...tablesBelow("corrections")]
+const tables = ["operators", "blame", "skipped-input", ...tablesBelow("alarms"), ...tablesBelow("corrections")]
 
 describe.each(tables)("%s", (table) => {
   const directory = copyOfCases(table)

@@ -7,7 +7,7 @@ import { unlessMalformed } from "#properties/harness/manifests/application/objec
 import type { Prepared } from "#properties/harness/manifests/application/prepare.ts"
 import type { Choice, Filter } from "#properties/harness/engine/check/selection.ts"
 import type { ControllerFlags } from "#properties/harness/controller/flags.ts"
-import { readApplication } from "#properties/harness/manifests/read-application.ts"
+import { readApplication, type Reader } from "#properties/harness/manifests/read-application.ts"
 import { readSettings } from "#properties/harness/manifests/settings.ts"
 import { loadChoice } from "#properties/harness/engine/mode/user-properties.ts"
 import { readWithSamples } from "#properties/harness/controller/sample-files.ts"
@@ -53,6 +53,8 @@ interface Read extends Prepared, Pick<Workload, "steps" | "checks" | "choice">, 
   readonly namespace: string | undefined
   /** The path of the scenario. */
   readonly source: string | undefined
+  /** Why each file or object of a samples folder is not played. */
+  readonly skippedSamples?: ReadonlyArray<string>
 }
 
 /** Its application is without the samples. */
@@ -118,7 +120,10 @@ const renders = (directory: string): boolean => {
 }
 
 const fromManifests = async (flags: ControllerFlags): Promise<Read> => {
-  const prepared = await readApplication(flags, readWithSamples).catch((error: unknown) =>
+  const skippedSamples: Array<string> = []
+  const read: Reader = (paths, onNote, options) =>
+    readWithSamples(paths, onNote, options, (why) => skippedSamples.push(why))
+  const prepared = await readApplication(flags, read).catch((error: unknown) =>
     Promise.reject(withSamplesHint(error, flags))
   )
   checkExpectationsFile(flags.properties, { objects: prepared.application.objects, isComplete: false })
@@ -129,6 +134,7 @@ const fromManifests = async (flags: ControllerFlags): Promise<Read> => {
   const choiceSource = { only, skip, modules: properties === undefined ? [] : [properties] }
   return {
     ...prepared,
+    skippedSamples,
     steps: [],
     faults: undefined,
     seed: undefined,

@@ -18,7 +18,8 @@ import {
   installationFacts,
   notCheckedParts,
   permissionWarnings,
-  sequenceFacts
+  sequenceFacts,
+  uncheckedSamples
 } from "#properties/harness/controller/workload-report.ts"
 import { shortened } from "#properties/harness/controller/trials/log.ts"
 import { isAdvisory } from "#properties/operator.ts"
@@ -212,6 +213,11 @@ const undecidedOf = (
   return [...reasons.filter((reason) => reason !== undefined), ...tally.exercised.flatMap(({ undecided }) => undecided)]
 }
 
+/** The controller may wait for something that the simulation lacks, so this is no violation. */
+const isUnreadyWorkload = ({ id }: Warning): boolean => id === "operator.workload-ready"
+
+const unreadyText = ({ id, message }: Warning): string => `a workload never became ready: ${message} [${id}]`
+
 const planText = ({ enumerated, enumeratedAlone, enumeratedTried, waitingEdits }: Campaign): string =>
   `${count(enumeratedTried)} of ${plural(enumerated, "enumerated fault")} tried, ` +
   `${count(enumeratedAlone)} of them alone` +
@@ -346,7 +352,11 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
     ownFailures,
     only: input.choice.only,
     findings: waived.findings,
-    undecided: undecidedOf(checked, waived.findings, context),
+    undecided: [
+      ...undecidedOf(checked, waived.findings, context),
+      ...waived.warnings.filter(isUnreadyWorkload).map(unreadyText),
+      ...uncheckedSamples(campaign, input)
+    ],
     notChecked: [
       ...missing.map((type) => `the fault ${type} never took place`),
       ...notCheckedOnClock(campaign),
@@ -355,7 +365,11 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
       ...baseline.first.notSimulated
     ],
     sentences: { held: heldSentence(campaign, doubts) },
-    warnings: [...doubts, ...waived.warnings, ...secretWarnings(hasInputs && !knownSecrets.isEmpty)],
+    warnings: [
+      ...doubts,
+      ...waived.warnings.filter((one) => !isUnreadyWorkload(one)),
+      ...secretWarnings(hasInputs && !knownSecrets.isEmpty)
+    ],
     facts: [
       ...factsOf(checked, faults, context.isVerbose),
       ...(coverage ? [coverageFact(coverage, context.isVerbose)] : []),

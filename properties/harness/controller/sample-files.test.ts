@@ -16,7 +16,12 @@ const folderWith = (files) => {
 }
 const read = (path) => {
   const notes = []
-  const manifests = readWithSamples([packageFile("examples/operator/crd.yaml"), path], (note) => notes.push(note), {})
+  const manifests = readWithSamples(
+    [packageFile("examples/operator/crd.yaml"), path],
+    () => {},
+    {},
+    (note) => notes.push(note)
+  )
   return { kinds: manifests.slice(1).map(({ object }) => object.kind), notes }
 }
 

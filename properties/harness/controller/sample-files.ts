@@ -21,8 +21,8 @@ const whyNoSample = (object: ManifestObject, definitions: ReadonlyArray<Manifest
   return object["spec"] === null ? `its ${kind} has an empty spec` : undefined
 }
 
-const samplesIn = (folder: Parts, definitions: ReadonlyArray<ManifestObject>, onNote: OnNote): Parts => {
-  const skip = (place: string, why: string): void => onNote(`skipped ${place}, which is no sample: ${why}`)
+const samplesIn = (folder: Parts, definitions: ReadonlyArray<ManifestObject>, onSkipped: OnNote): Parts => {
+  const skip = (place: string, why: string): void => onSkipped(`skipped ${place}, which is no sample: ${why}`)
   const isSample = ({ file, line, object }: Manifest): boolean => {
     const why = whyNoSample(object, definitions)
     if (why !== undefined) skip(`${file}:${line}`, why)
@@ -35,17 +35,21 @@ const samplesIn = (folder: Parts, definitions: ReadonlyArray<ManifestObject>, on
   return parts.filter(({ problem }) => problem === undefined)
 }
 
-/** A samples folder is a directory of -f that has no CRD, while another input has one. Throws BadInput. */
+/**
+ * A samples folder is a directory of -f that has no CRD, while another input has one. `onSkipped` is told of each of
+ * its files and objects that cannot be played. Throws BadInput.
+ */
 export const readWithSamples = (
   paths: ReadonlyArray<string>,
   onNote: OnNote,
-  options: ReadOptions
+  options: ReadOptions,
+  onSkipped: OnNote
 ): ReadonlyArray<Manifest> => {
   const parts = readParts(paths, options)
   const definitions = definitionsIn(parts)
   const kept = [...groupBy(parts, ({ directory, path }) => directory ?? path).values()].flatMap((own) => {
     const isSamplesFolder = own[0]!.directory !== undefined && definitions.length > 0 && definitionsIn(own).length === 0
-    return isSamplesFolder ? samplesIn(own, definitions, onNote) : own
+    return isSamplesFolder ? samplesIn(own, definitions, onSkipped) : own
   })
   return manifestsOfParts(kept, paths, onNote, options)
 }

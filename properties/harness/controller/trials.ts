@@ -183,7 +183,8 @@ class Search {
 
   async #explore(baseline: Baseline, screening: Screening): Promise<void> {
     const { samples, workload } = baseline
-    if (this.#options.sequences_max === 0 || samples.length === 0) return
+    if (samples.length === 0) return
+    if (this.#options.sequences_max === 0) return checkWorkloads(this.session, baseline, false)
     const exploration = new Exploration(this.session, screening, baseline, this.#options.hints)
     const sweeps = this.#options.types.includes("stale-restart") && this.faults.trialsLeft > 0
     if (sweeps && this.session.shard.index === 1) await sweep(this.session, baseline, exploration.sweptEdits)
@@ -194,7 +195,7 @@ class Search {
     }
     // What is wrong with the samples themselves would end every sequence.
     await screening.examine(generated, [])
-    await checkWorkloads(this.session, baseline)
+    await checkWorkloads(this.session, baseline, true)
     this.#stepsWithTrials = 0
     this.exploration = exploration
     await this.#playSequences(baseline, shares.sequences)

@@ -86,6 +86,15 @@ const correctionNotes = ({ correction }: Campaign["baseline"]): ReadonlyArray<st
   return [`the controller fails on ${subjectOf(sample)} as given, so the trials have it with ${patch}`]
 }
 
+/** The user's samples that no trial had as they were given. */
+export const uncheckedSamples = ({ baseline }: Campaign, input: ControllerInput): ReadonlyArray<string> => [
+  ...(input.skippedSamples ?? []),
+  ...correctionNotes(baseline),
+  ...baseline.refused.map(({ message, subject }) =>
+    knownSecrets.mask(`${subject} was left out, because it is refused: ${message}`)
+  )
+]
+
 export const notCheckedParts = ({ baseline, exploration }: Campaign, input: ControllerInput): ReadonlyArray<string> => {
   const definitions = input.application.objects.filter((object) => isDefinition(object) && !isStandIn(object))
   const kinds = definitions.map((definition) => String(fieldOf(definition, "spec.names.kind")))
@@ -96,9 +105,7 @@ export const notCheckedParts = ({ baseline, exploration }: Campaign, input: Cont
     ...(untried.length === 0
       ? []
       : [`${plural(untried.length, "field")}: raise --minutes or --sequences to edit them`]),
-    ...correctionNotes(baseline),
     ...absentFiles.map((path) => `the controller was not given ${path}, because another container writes that file`),
-    ...baseline.refused.map(({ message, subject }) => `${subject} was left out, because it is refused: ${message}`),
     ...input.kindsWithoutDefinition.map((kind) => `each ${kind} was skipped, because its definition is missing`),
     ...(unsampled.length === 0 ? [] : [`kinds without a sample: ${unsampled.join(", ")}`])
   ]

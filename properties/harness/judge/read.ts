@@ -44,8 +44,7 @@ export interface Options {
 const skipUnreadable = ({ account }: Source, { line, problem }: Unreadable): string => {
   const where = `${account.file}:${line}`
   account.read()
-  const isMessage = problem === "text" && account.form === "snapshot"
-  if (isMessage) account.skip("message", where)
+  if (problem === "text") account.skip("message", where)
   else account.skip(problem === "log" ? "container-log" : "unreadable", where)
   return where
 }

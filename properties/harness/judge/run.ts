@@ -13,7 +13,6 @@ import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import type { Report } from "#properties/harness/engine/report/report.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { releasedName } from "#properties/framework/released-names.ts"
-import { damagedText } from "#properties/harness/judge/read/damage.ts"
 import { openFiles } from "#properties/harness/judge/read/source.ts"
 import { judgeStore } from "#properties/harness/judge/store/run.ts"
 import { completeTrace } from "#properties/harness/judge/complete-trace.ts"
@@ -65,13 +64,10 @@ export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: 
   const pages = violations.length === 0 ? new Map<string, never>() : await writeJudgePages(judgement, out)
   return {
     ...evidenceOf(judged, choice, pages),
-    warnings: [
-      ...judged.damaged.map((why) => ({ id: "judge.damaged-file", message: damagedText(why) })),
-      ...judged.unusedAllowances.map(({ object, property, where }) => ({
-        id: "judge.unused-allowance",
-        message: `${where}: the --allow entry for ${property} on ${object} matched no violation`
-      }))
-    ],
+    warnings: judged.unusedAllowances.map(({ object, property, where }) => ({
+      id: "judge.unused-allowance",
+      message: `${where}: the --allow entry for ${property} on ${object} matched no violation`
+    })),
     facts: judgedFacts(judged, isVerbose),
     statistics: { runs: 1, events: judged.lines },
     input: judged.inputs[0]?.file,

@@ -1,6 +1,7 @@
 /** Reads manifests as `manifests.ts` does, and follows the releases of Flux, Argo CD and helmfile among them. */
 import { existsSync, statSync } from "node:fs"
 import { resolve } from "node:path"
+import { Struct } from "effect"
 import { isBelow } from "#properties/harness/engine/files/paths.ts"
 import { inOneCluster } from "#properties/harness/manifests/gitops/clusters.ts"
 import { Copies } from "#properties/harness/manifests/gitops/copies.ts"
@@ -9,6 +10,7 @@ import { helmfileDeclaration, helmfileIn, isHelmfile } from "#properties/harness
 import { withAbsentDependencies, withoutCycles } from "#properties/harness/manifests/gitops/order.ts"
 import type { GitOpsOptions, Manifests, Release } from "#properties/harness/manifests/gitops/release.ts"
 import { manifestsOfParts, type ReadOptions, type ReadPart, readParts } from "#properties/harness/manifests/render.ts"
+import { EncryptedFile } from "#properties/harness/manifests/render/directory.ts"
 import { kustomizationIn } from "#properties/harness/manifests/render/kustomize.ts"
 import { isChart } from "#properties/harness/manifests/render/helm.ts"
 import { forApply } from "#properties/harness/manifests/render/manifest.ts"
@@ -38,6 +40,10 @@ const named = (release: Release, copies: Copies): Release => ({
   unrendered: release.unrendered && copies.named(release.unrendered),
   manifests: release.manifests.map((manifest) => ({ ...manifest, file: copies.named(manifest.file) }))
 })
+
+/** No release deploys such a file, and kubectl could not apply it. */
+const skippedIfEncrypted = (part: ReadPart): ReadPart =>
+  part.problem instanceof EncryptedFile ? { ...Struct.omit(part, ["problem"]), isSkipped: true } : part
 
 /** Throws BadInput. */
 export const readRepository = (
@@ -76,5 +82,8 @@ export const readRepository = (
         (release) => claims(release, part) && (release.unrendered === undefined || !part.manifests.some(isDeclaration))
       )
   )
-  return { roots: manifestsOfParts(rest, [], onNote, options), releases: releases.map((one) => named(one, copies)) }
+  return {
+    roots: manifestsOfParts(rest.map(skippedIfEncrypted), [], onNote, options),
+    releases: releases.map((one) => named(one, copies))
+  }
 }

@@ -20,7 +20,7 @@ export interface Input extends Omit<Origin, "application"> {
   readonly notes: ReadonlyArray<string>
 }
 
-type Reader = (
+export type Reader = (
   paths: ReadonlyArray<string>,
   onNote: (note: string) => void,
   options: ChartOptions

@@ -4,6 +4,7 @@ import { etcdProfile } from "#properties/etcd/store/etcd-profile.ts"
 import { progressAnswered } from "#properties/etcd/store/liveness.ts"
 import { progressOrdered } from "#properties/etcd/store/watches.ts"
 import { skippedRemark, suiteFacts, suiteOpening } from "#properties/harness/component/suite-report.ts"
+import { unplayedRequests, withIdOrGroup } from "#properties/harness/component/unplayed-requests.ts"
 import { count, total as sumOfCounts } from "#properties/harness/engine/counts.ts"
 import { releaseText } from "#properties/harness/engine/mode/kubernetes-flag.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
@@ -93,7 +94,11 @@ export const storeReport = (campaign: StoreCampaign, context: ModeContext): Repo
     claims: required.map((total) => claimIn(total, campaign)),
     only: flags.only,
     findings: required.flatMap((total) => findingWithFiles(total, campaign, context) ?? []),
-    undecided: [...campaign.undecided, ...undecidedIn(required)],
+    undecided: [
+      ...campaign.undecided,
+      ...undecidedIn(required),
+      ...unplayedRequests(flags.case, (name) => withIdOrGroup(suite, name))
+    ],
     opening: suiteOpening(suite),
     facts: [
       ["Store", version ? `reports version ${version}` : "reports no version"],

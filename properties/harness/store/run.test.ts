@@ -134,6 +134,7 @@ it("an old version owes no progress, and a check without a linearizable key is i
   const { report, status, suite } = await check("--case", "idle-progress", ...store("old-version", "no-progress"))
   expect(suite.every((row) => row.status === "skipped")).toBe(true)
   expect([status, report.sentence]).toEqual([5, expect.stringContaining("cluster.keys-linearizable")])
+  expect(JSON.stringify(report.undecided)).toContain("no case of --case idle-progress was played")
 })
 
 it.each([

@@ -19,7 +19,8 @@ export type Result =
       /** What happened in a first attempt that did not pass. */
       readonly first?: Played
     })
-  | { readonly status: "skipped"; readonly reason: string }
+  /** `isPlayable` is true if only a flag, a permission or a Ready Node is missing. */
+  | { readonly status: "skipped"; readonly reason: string; readonly isPlayable?: boolean }
 
 /** ASSUMED: a controller manager sends 20 requests a second for each controller, and a case needs several. */
 const startEvery_ms = 300
@@ -69,8 +70,9 @@ export class ClusterCampaign {
 
   async run(cases: ReadonlyArray<Case>, limits: Limits): Promise<void> {
     for (const one of cases) {
-      const reason = whyNotConfinable(one) ?? whyBeyond(one, limits)
-      if (reason !== undefined) this.results.set(one, { status: "skipped", reason })
+      const whyNever = whyNotConfinable(one)
+      const reason = whyNever ?? whyBeyond(one, limits)
+      if (reason !== undefined) this.results.set(one, { status: "skipped", reason, isPlayable: whyNever === undefined })
     }
     await this.#rehearse(cases.filter((one) => !this.results.has(one)))
     const playable = inPlayingOrder([...this.#rehearsals.keys()])

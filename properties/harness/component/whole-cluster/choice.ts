@@ -13,7 +13,7 @@ export interface Choice extends SuiteChoice {
   readonly protocol: ReadonlyArray<ProtocolCase>
 }
 
-const isNamed = (one: Case | ProtocolCase, name: string): boolean =>
+export const isNamed = (one: Case | ProtocolCase, name: string): boolean =>
   "component" in one
     ? [one.id, one.group, one.feature].includes(currentId(name)) || isNameOf(one.component, name)
     : [one.id, one.group, apiServer].includes(name)

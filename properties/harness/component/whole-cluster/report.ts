@@ -3,8 +3,10 @@ import { specifiedName } from "#model/controllers/names.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import type { SuiteChoice } from "#properties/harness/component/suite-choice.ts"
 import { type CaseRow, suiteFacts, suiteOpening } from "#properties/harness/component/suite-report.ts"
+import { unplayedRequests } from "#properties/harness/component/unplayed-requests.ts"
 import type { Result } from "#properties/harness/component/whole-cluster/campaign.ts"
 import type { Played } from "#properties/harness/component/whole-cluster/case-player.ts"
+import { isNamed } from "#properties/harness/component/whole-cluster/choice.ts"
 import type { WholeClusterFlags } from "#properties/harness/component/whole-cluster/flags.ts"
 import { cleanUpCommand } from "#properties/harness/component/whole-cluster/leftovers.ts"
 import type { ProtocolResults } from "#properties/harness/component/whole-cluster/protocol-campaign.ts"
@@ -80,11 +82,15 @@ const problemOf = (played: Played): string | undefined => {
   return played.status === "failed" ? played.claim.found : played.reason
 }
 
-const rowOf = (one: Case, result: Result | undefined, whyUnplayed: string): Row => {
+/** `isRequested` is true if --case names the case. */
+const rowOf = (one: Case, result: Result | undefined, whyUnplayed: string, isRequested: boolean): Row => {
   const { component, group, id, name } = one
   const row = { id, component: specifiedName(component), group, name, steps: stepsWith(requirementsOfCase(one)) }
   if (result === undefined) return { ...row, status: "skipped", reason: whyUnplayed, isUndecided: true }
-  if (result.status === "skipped") return { ...row, ...result }
+  if (result.status === "skipped") {
+    const { isPlayable, reason, status } = result
+    return { ...row, status, reason, ...(isPlayable && isRequested && { isUndecided: true }) }
+  }
   const firstAttempt = result.first && problemOf(result.first)
   const played = { ...row, ...(firstAttempt !== undefined && { firstAttempt }) }
   if (result.status === "undecided") return { ...played, status: "skipped", reason: result.reason, isUndecided: true }
@@ -263,8 +269,9 @@ export const reportOf = (checked: Checked, flags: WholeClusterFlags, isVerbose: 
   const whyUnplayed =
     whyUnrecorded === undefined ? checked.whyUnplayed : `the recording could not be written: ${whyUnrecorded}`
   const protocolRows = Array.from(protocol, ([one, result]) => protocolRow(one, result, checked.whyUnplayed))
-  const componentRows = cases.map((one) => rowOf(one, results.get(one), whyUnplayed))
+  const componentRows = cases.map((one) => rowOf(one, results.get(one), whyUnplayed, flags.case.length > 0))
   const rows = [...protocolRows, ...componentRows]
+  const rowCases = [...protocol.keys(), ...cases]
   const steps = stepRowsOf(rows)
   const citing = citingFor(results)
   const played = cases.filter((_, index) => componentRows[index]!.status !== "skipped")
@@ -289,6 +296,7 @@ export const reportOf = (checked: Checked, flags: WholeClusterFlags, isVerbose: 
     ],
     findings: [...ofProtocol, ...ofCases, ...(judged?.findings ?? [])],
     undecided: [
+      ...unplayedRequests(flags.case, (name) => rows.filter((_, index) => isNamed(rowCases[index]!, name))),
       ...undecidedOf(rows),
       ...checked.undecided,
       ...(judged?.undecided ?? (file === undefined ? [] : ["the recording was not judged after the interruption"]))

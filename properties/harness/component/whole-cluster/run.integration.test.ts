@@ -30,12 +30,21 @@ const serve = async (parts) => {
 const check = (kubeconfig, ...words) => inProcess("check", "--kubeconfig", kubeconfig, "--out", scratch(), ...words)
 const choosing = (...names) => names.flatMap((name) => ["--case", name])
 
-it("a correct cluster holds, is left as it was, and gets no Node without the flag", async () => {
+it("a correct cluster is left as it was, and gets no Node without the flag", async () => {
   const { kubeconfig, made } = await serve()
   const { status, stdout } = await check(kubeconfig(), ...choosing(lowersParallelism, bindsPod))
   expect(stdout).toMatch(/^Cases +1 of 2 cases passed; 1 skipped/m)
   expect(stdout).toContain("skipped 1 case: it creates cluster-scoped objects")
-  expect([status, made()]).toEqual([0, []])
+  expect([status, made()]).toEqual([5, []])
+})
+
+it("a requested group of which no case is played makes the verdict inconclusive", async () => {
+  const { kubeconfig } = await serve()
+  for (const group of ["taints", "restarts"]) {
+    const { status, stdout } = await check(kubeconfig(), ...choosing(group, "job-63119a"))
+    expect([status, stdout]).toEqual([5, expect.stringContaining(`inconclusive: no case of --case ${group} was`)])
+  }
+  expect((await check(kubeconfig(), ...choosing("job-63119a"))).status).toBe(0)
 })
 
 it("a planted bug fails its case, and the report names the step", async () => {

@@ -30,7 +30,7 @@ export interface TaskWorkerOptions extends Omit<WorkerOptions<unknown>, "onMessa
   readonly count: number
   /** Each worker receives this before its first task. */
   readonly setup: unknown
-  /** Called if a signal has ended a worker that has a task. The caller must then stop, as its results are incomplete. */
+  /** Called if a signal has ended a worker that has a task. The caller's results are then incomplete. */
   readonly onLost: (reason: string) => void
 }
 

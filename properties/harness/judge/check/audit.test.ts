@@ -84,8 +84,9 @@ describe("a write whose result is not logged", () => {
     ["a line that was cut early", text(regression[1]).slice(0, 50), "unreadable"]
   ])("leaves a hole: %s", async (_, event, reason) => {
     const { inputs, sentence, skipped, verdict } = await check(around(event))
-    expect([verdict, skipped, inputs[0].hidden]).toEqual(["held", { [reason]: 1 }, 1])
-    expect(sentence).toContain("1 record hidden")
+    const isDamaged = reason === "truncated" || reason === "unreadable"
+    expect([verdict, skipped, inputs[0].hidden]).toEqual([isDamaged ? "unknown" : "held", { [reason]: 1 }, 1])
+    expect(sentence).toMatch(isDamaged ? /^1 record .*:2\)$/ : /1 record hidden/)
   })
   it("makes the verdict unknown if such writes are the majority", async () => {
     const many = [1, 1.2, 1.4].map((second) => hidden({ level: "Metadata", stageTimestamp: timeAt(second) }))

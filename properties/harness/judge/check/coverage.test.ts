@@ -60,7 +60,10 @@ describe("a dump", () => {
       "bundle/pods.json"
     )
     expect(await shown(bundle, "--why")).not.toContain("selects no")
-    expect((await judged(bundle)).sentence).toContain("2 damaged files skipped")
+    expect(await judged(bundle)).toMatchObject({
+      verdict: "unknown",
+      doubts: [expect.stringContaining("a.yaml"), expect.stringContaining("pods.json")]
+    })
   })
 
   it("has the newest version of an object that is in two files, and every object of a shared uid", async () => {

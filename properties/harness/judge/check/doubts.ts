@@ -2,6 +2,7 @@
 import { count, plural, sumOf } from "#properties/harness/engine/counts.ts"
 import type { Judged } from "#properties/harness/judge/check.ts"
 import { type Accounted, skipReasons } from "#properties/harness/judge/read/account.ts"
+import { lossesIn } from "#properties/harness/judge/read/losses.ts"
 
 /** A file without a checked record is suspect, unless it repeats another or merely lies in a given directory. */
 const isSuspect = ({ checked, isInDirectory, records, skipped }: Accounted): boolean =>
@@ -23,10 +24,16 @@ const describeUncheckedFile = ({ file, form, records, skipped }: Accounted): str
   return `no record of ${file} could be checked (${reasons.join(", ")})`
 }
 
+const skippedInGaps = ({ skipped }: Accounted): ReadonlyArray<string> =>
+  skipped
+    .filter(({ reason }) => reason === "gap")
+    .map((one) => `${plural(one.count, "record")} within a gap could not be checked (first at ${one.first})`)
+
 /** Why the input cannot support "held". */
 export const doubtsOf = ({ inputs, undecided }: Judged): ReadonlyArray<string> => {
   const [checked, hidden] = [sumOf(inputs, (input) => input.checked), sumOf(inputs, (input) => input.hidden)]
   return [
+    ...inputs.flatMap(lossesIn),
     ...inputs.filter(isSuspect).map(describeUncheckedFile),
     ...(checked > 0 && hidden > checked
       ? [
@@ -34,20 +41,19 @@ export const doubtsOf = ({ inputs, undecided }: Judged): ReadonlyArray<string> =
             `${plural(checked + hidden, "relevant record")}`
         ]
       : []),
+    ...inputs.flatMap(skippedInGaps),
     ...(undecided.length > 0 ? [`${plural(undecided.length, "check")} could not be completed`] : [])
   ]
 }
 
 /** What limits a verdict of "held". */
-const caveatsOf = ({ damaged = [], gaps, incomplete, inputs, verdicts }: Judged): ReadonlyArray<string> => {
+const caveatsOf = ({ gaps, incomplete, inputs, verdicts }: Judged): ReadonlyArray<string> => {
   const counted: ReadonlyArray<readonly [number, string, string?]> = [
     [sumOf(verdicts, ({ allowed = [] }) => allowed.length), "allowed violation"],
     [gaps.length, "gap"],
     [sumOf(inputs, ({ hidden }) => hidden), "record hidden", "records hidden"],
     [incomplete.length, "resource incomplete or skipped", "resources incomplete or skipped"],
-    [inputs.filter(({ isCut }) => isCut).length, "file cut short", "files cut short"],
-    [damaged.length, "damaged file skipped", "damaged files skipped"],
-    [inputs.filter(({ checked }) => checked === 0).length - damaged.length, "file unused", "files unused"]
+    [inputs.filter(({ checked }) => checked === 0).length, "file unused", "files unused"]
   ]
   return counted.filter(([n]) => n > 0).map(([n, one, many]) => plural(n, one, many))
 }

@@ -75,17 +75,20 @@ describe("a recording", () => {
     const events = [...versions("p", 101, "Succeeded"), error(500), ...versions("p", 102, "Running")]
     expect(await check(recorded(listed, events))).toMatchObject({ verdict: "conformance", gaps: [] })
   })
-  it("has its gaps in the verdict, which is unknown if they hide most changes", async () => {
+  it("has its gaps in the verdict, which is unknown if they hide a change", async () => {
     const after = (n) =>
       Array.from({ length: n }, (_, i) => ({ object: pod("p", 102 + i, "Running", { labels: { i } }) }))
     const withGap = (n) => check(recorded(listed, [...versions("p", 101, "Running"), error(410), ...after(n)]))
-    expect(await withGap(1))
-      .toMatchObject({ verdict: "held", sentence: expect.stringContaining("1 gap, 1 record hid") })
-    expect(await withGap(3)).toMatchObject({ verdict: "unknown", skipped: { gap: 3 } })
+    expect(await withGap(0)).toMatchObject({ verdict: "held", sentence: expect.stringContaining("1 gap") })
+    expect(await withGap(1)).toMatchObject({ verdict: "unknown", skipped: { gap: 1 } })
   })
-  it("says in the verdict that it is cut short", async () => {
-    expect((await check([...recorded(listed, versions("p", 101, "Running")), "{\"at\":"])).sentence)
-      .toContain("1 file cut short")
+  it("is inconclusive if it is cut short or has a record of an unknown shape", async () => {
+    const whole = recorded(listed, versions("p", 101, "Running"))
+    expect((await check(whole)).verdict).toBe("held")
+    expect(await check([...whole, "{\"at\":"]))
+      .toMatchObject({ verdict: "unknown", doubts: [expect.stringContaining("is cut short")] })
+    expect(await check([...whole, { resource: "pods", type: "RENAMED" }]))
+      .toMatchObject({ verdict: "unknown", doubts: [expect.stringContaining("unknown shape")] })
   })
   it.each([1e6, -200])("may have Events from another etcd, whose revisions differ by %i", async (offset) => {
     const lines = linesIn(realFile("scale.ndjson.gz"))
@@ -126,6 +129,12 @@ describe("kubectl get --watch", () => {
       ({ kind: "Secret", apiVersion: "v1", metadata: pod("s", revision, "", { uid, generation: undefined }).metadata })
     const result = await check([secret(10, "old"), secret(11, "old"), secret(12, "new")])
     expect([result.verdict, timesOf(result, "api-server.deleted-event-has-last-state")]).toEqual(["held", 1])
+  })
+  it("is inconclusive with a damaged event, but not with a warning of kubectl", async () => {
+    const around = (line) => [pod("p", 101, "Pending"), pod("p", 102, "Running"), line, pod("q", 104, "Pending")]
+    expect((await check(around("Warning: v1 is old"))).verdict).toBe("held")
+    expect(await check(around("{\"kind\": \"Pod\", oops}")))
+      .toMatchObject({ verdict: "unknown", sentence: expect.stringContaining("could not be read") })
   })
   it("checks one resource before the first object of another appears", async () => {
     const lease = { kind: "Lease", apiVersion: "coordination.k8s.io/v1", spec: {},

@@ -33,7 +33,9 @@ const judge = async (name: string) => {
   const { status, stdout } = await plimsoll("judge", fileOf(name), "--json").ended
   const judged = JSON.parse(stdout)
   expect(judged.verdicts.filter(({ verdict }: any) => verdict === "broken")).toEqual([])
-  expect(status).toBe(0)
+  // The restart leaves a gap, and a change may fall into it.
+  const isInGap = judged.inputs[0].skipped.some(({ reason }: any) => reason === "gap")
+  expect([status, judged.doubts]).toEqual(isInGap ? [5, [expect.stringContaining("within a gap")]] : [0, []])
   const verdictOf = (id: string) => judged.verdicts.find((one: any) => one.id === id)
   return { ...judged, verdictOf }
 }

@@ -19,7 +19,7 @@ import { copyChart, pullChart, withDependencies } from "#properties/harness/mani
 import { isChart, renderChart } from "#properties/harness/manifests/render/helm.ts"
 import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
 import { withScratch } from "#properties/harness/manifests/render/renderer.ts"
-import { offlineFlags } from "#properties/harness/manifests/render/remote-schema.ts"
+import { offlineFlags, uncheckedSchemaText } from "#properties/harness/manifests/render/remote-schema.ts"
 
 export interface ChartRelease {
   readonly release: string
@@ -100,7 +100,9 @@ export const renderLocalChart = (chart: string, given: ChartRelease, context: Co
     ]
     const complete = withDependencies(chart, context.allowed ?? allowedBy(), () => scratch)
     const copy = defaults === undefined ? complete : withDefaults(complete, defaults, scratch)
-    if (context.allowed?.downloads !== true) flags.push(...offlineFlags(copy))
+    const offline = context.allowed?.downloads === true ? [] : offlineFlags(copy)
+    if (offline.length > 0) context.doubt(uncheckedSchemaText(release))
+    flags.push(...offline)
     const { kubernetes } = context
     const manifests = renderChart(chart, { release, namespace, values, flags, copy, kubeVersion, kubernetes })
     return inNamespace(manifests, namespace).map((manifest) => {

@@ -364,3 +364,14 @@ describe("a source", () => {
     expect(stdout).not.toContain("Not checked")
   })
 })
+
+it("a release whose schema is not applied cannot hold", async () => {
+  const undecidedWith = async (schema) => {
+    const release = helmRelease("shop", { chart: { spec: { chart: "charts/shop", sourceRef } } })
+    const files = { "cluster/shop.yaml": yaml(release), "charts/shop/values.schema.json": JSON.stringify(schema) }
+    enterRepository({ ...chart, ...files })
+    return JSON.stringify(JSON.parse((await check("--json")).stdout).report.undecided)
+  }
+  expect(await undecidedWith({ $ref: "https://schemas.invalid/shop.json" })).toContain("shop were not validated")
+  expect(await undecidedWith({ type: "object" })).not.toContain("not validated")
+})

@@ -35,18 +35,25 @@ export const contentsOf = (directory: string): ReadonlyArray<string> => {
 const isMeantAsManifest = ({ value }: Located): boolean => {
   if (!isMapping(value)) return false
   const { apiVersion, kind } = value
-  // SOPS may have encrypted the whole file, with its kind.
-  if (String(kind).startsWith("ENC[")) return false
   if (/^skaffold\/|^kustomize\.config\.k8s\.io\//.test(String(apiVersion))) return false
   if (locate(String(apiVersion), String(kind)) !== undefined) return true
   return (apiVersion ?? kind) !== undefined && ("metadata" in value || "items" in value)
 }
+
+export class EncryptedFile extends BadInput {}
+
+const isEncrypted = ({ value }: Located): boolean => isMapping(value) && String(value["kind"]).startsWith("ENC[")
 
 /** Returns undefined if the file is not meant to hold manifests. Throws BadInput. */
 export const manifestsIfAny = (path: string): ReadonlyArray<Manifest> | undefined => {
   const text = readText(path)
   if (!/\b(?:apiVersion|kind)["']?\s*:/.test(text)) return undefined
   const documents = documentsIn(text, path)
+  if (documents.some(isEncrypted)) {
+    throw new EncryptedFile({
+      message: `${path}: SOPS has encrypted even its kind; decrypt it, or give -f the other files`
+    })
+  }
   return documents.some(isMeantAsManifest) ? documents.flatMap(objectsIn) : undefined
 }
 

@@ -57,6 +57,9 @@ export const offlineFlags = (chart: string): ReadonlyArray<string> => {
   return isIncomplete ? [skipSchemaFlag] : []
 }
 
+export const uncheckedSchemaText = (release: string): string =>
+  `the values of ${release} were not validated, because its chart's schema refers to a URL; pass --allow downloads`
+
 /** Replaces the error of a Helm that does not know the flag by its remedy. */
 export const withSchemaRemedy = (helmError: string): string => {
   if (!helmError.includes(`unknown flag: ${skipSchemaFlag}`)) return helmError

@@ -92,7 +92,7 @@ export class Timeline {
       return this.#add(salvageEvent(record.start ?? "") ?? "unreadable", where, log)
     }
     account.read()
-    account.skip(record.problem === "log" ? "container-log" : "unreadable", where)
+    account.skip(record.problem === "log" ? "container-log" : "message", where)
   }
 
   #add(event: Unwrapped, where: string, log: Log): void {
