@@ -45,7 +45,7 @@ export class Cases {
   /** A simulated cluster boots first, so its deadlines begin with the deployment, or else after the faults. */
   #start: Line | undefined
   #unknownField: string | undefined
-  readonly #readsHiddenValue: (object: ApiObject) => boolean
+  readonly #hiddenValueIn: (object: ApiObject) => string | undefined
   /** Why the expression cannot be decided for a selected object. The other objects are still checked. */
   whyHidden: string | undefined
 
@@ -53,7 +53,7 @@ export class Cases {
     this.#compiled = compiled
     this.#history = history
     this.#matches = new Matches(compiled.select)
-    this.#readsHiddenValue = hiddenValueTest(compiled.source)
+    this.#hiddenValueIn = hiddenValueTest(compiled.source)
   }
 
   /** Returns the case that the event changes. */
@@ -69,8 +69,9 @@ export class Cases {
     if (event.type !== "object.deleted" && isSelected(select, object)) this.#objects.set(uid, object)
     else if (!this.#objects.delete(uid)) return this.#onAbsence(line)
     else if (!expression.isOverSet) return void this.#cases.delete(uid)
-    if (this.#objects.has(uid) && this.#readsHiddenValue(object)) {
-      this.whyHidden ??= `it reads a hidden value of ${nameOf(object)}; record with --keep-contents`
+    const whyHidden = this.#objects.has(uid) ? this.#hiddenValueIn(object) : undefined
+    if (whyHidden !== undefined) {
+      this.whyHidden ??= whyHidden
       return void this.#cases.delete(expression.isOverSet ? setKey : uid)
     }
     if (this.#unknownField !== undefined || (expression.isOverSet && this.whyHidden !== undefined)) return undefined

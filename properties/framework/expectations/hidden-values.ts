@@ -1,8 +1,10 @@
 /** Finds out whether an expression reads the values that recordings and traces replace by hashes or stand-ins. */
 import { Predicate } from "effect"
+import type { ApiObject } from "#model/kinds.ts"
+import { nameOf } from "#properties/framework/property/declaration.ts"
 
 /** The uses of `data` that depend on its keys only. */
-export const usesOfKeys = /size\(\w+\.data\)|\.data\.size\(\)|has\(\w+\.data(?:\.\w+)?\)|\bin\s+\w+\.data\b(?!\s*[.[])/g
+const usesOfKeys = /size\(\w+\.data\)|\.data\.size\(\)|has\(\w+\.data(?:\.\w+)?\)|\bin\s+\w+\.data\b(?!\s*[.[])/g
 
 /** True if the source may read the values of a ConfigMap or a Secret. */
 export const readsData = (source: string): boolean => /\b(?:data|binaryData)\b/.test(source.replace(usesOfKeys, ""))
@@ -18,8 +20,35 @@ const hasReplacedValue = (value: unknown): boolean => {
   return Predicate.isObjectKeyword(value) && Object.values(value).some(hasReplacedValue)
 }
 
-/** Returns a test for the objects in which the expression may read a replaced value instead of the true one. */
-export const hiddenValueTest = (source: string): ((object: object) => boolean) => {
+/** The stand-in of a Secret's value, as text or in base64. That of a JSON object is a JSON object. */
+export const isStandIn = (value: unknown): boolean => {
+  if (typeof value !== "string") return false
+  const text = /^(?:c3RhbmQtaW4t|eyJzdGFuZC1pbi)/.test(value) ? Buffer.from(value, "base64").toString() : value
+  return /^(?:stand-in-\d+|\{"stand-in-\d+":\{\}\}) *$/.test(text)
+}
+
+export const secretReadText = (secret: ApiObject): string =>
+  `it reads a value of ${nameOf(secret)}, which has a stand-in; --secret-values keeps the values, also in traces`
+
+/** A computed key, and a loop over an object's fields, reach values without naming them. */
+const readsAnyField = /\w\[[a-z]|\b(?:object|metadata)\.(?:all|exists|exists_one|existsOne|map|filter|transform\w+)\(/
+
+const readsStandIn = (source: string, secret: ApiObject): boolean => {
+  const isOpen = readsAnyField.test(source)
+  const values = Object.values(Reflect.get(secret, "data") ?? {})
+  if ((isOpen || readsData(source)) && values.some(isStandIn)) return true
+  const readsAllAnnotations = isOpen || /annotations(?!\[\??["'])/.test(source)
+  return Object.entries(secret.metadata.annotations ?? {}).some(
+    ([key, value]) => isStandIn(value) && (readsAllAnnotations || source.includes(key))
+  )
+}
+
+/** Returns a test that says why the expression cannot be decided for an object, if it may read a replaced value. */
+export const hiddenValueTest = (source: string): ((object: ApiObject) => string | undefined) => {
   const fields = [...(readsData(source) ? ["data", "binaryData"] : []), ...(readsEnv(source) ? ["spec"] : [])]
-  return (object) => fields.some((field) => hasReplacedValue(Reflect.get(object, field)))
+  return (object) => {
+    if (object.kind === "Secret") return readsStandIn(source, object) ? secretReadText(object) : undefined
+    if (!fields.some((field) => hasReplacedValue(Reflect.get(object, field)))) return undefined
+    return `it reads a hidden value of ${nameOf(object)}; record with --keep-contents`
+  }
 }

@@ -1,4 +1,5 @@
 /** Runs a command that gives a verdict: selects its mode, runs it, and publishes its report. */
+import { resolve } from "node:path"
 import { Effect, type Scope } from "effect"
 import { Command } from "effect/cli"
 import {
@@ -17,10 +18,12 @@ import { lazyStopSignal } from "#properties/harness/engine/processes/signals.ts"
 import { checkLimit } from "#properties/harness/engine/files/run-limits.ts"
 import { commandText } from "#properties/harness/engine/report/command-text.ts"
 import { removeEarlierVerdicts } from "#properties/harness/engine/report/destinations.ts"
-import { probeFile } from "#properties/harness/engine/report/outcome.ts"
+import { probeDirectory, probeFile } from "#properties/harness/engine/report/outcome.ts"
 import { Progress } from "#properties/harness/engine/report/progress.ts"
 import { listed, type Report } from "#properties/harness/engine/report/report.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
+import { isBelow } from "#properties/harness/engine/files/paths.ts"
+import { passVariables } from "#properties/harness/external/program-environment.ts"
 
 export interface VerdictCommand {
   readonly name: string
@@ -81,15 +84,22 @@ const runMode = async (command: VerdictCommand, typed: Given, stop: () => AbortS
   const flags = valuesOf(mode.flags, given)
   checkLimit("jobs", Number(flags["jobs"] ?? 1), "--jobs")
   for (const file of [options.junit, options.sarif, options.markdown]) {
-    if (file !== undefined) probeFile(file)
+    if (file === undefined) continue
+    if (isBelow(resolve(file), resolve(options.out))) probeDirectory(options.out)
+    probeFile(file)
   }
+
+  passVariables([flags["env"] ?? []].flat().map(String))
 
   const owner = `${mode.name} ${given[command.filesKey ?? ""] ?? ""}`.trimEnd()
   const inputs = Object.values(flags)
     .flat()
     .filter((value) => typeof value === "string")
   const out = new OutputDirectory(options.out, owner, inputs)
+  out.keepsSecretValues = flags["secretValues"] === true
   out.retireEarlier()
+  const { keepContentsInPages } = await import("#properties/harness/engine/report/page-contents.ts")
+  keepContentsInPages(flags["keepContents"] === true)
   const progress = new Progress()
   const say = (text: string): void => {
     progress.clear()

@@ -1,6 +1,6 @@
 /** plimsoll replay: its flags. replay-trace.ts runs it. */
 import { Argument, Command, Flag } from "effect/cli"
-import { handler, json, optional } from "#properties/harness/cli/commands/flags.ts"
+import { handler, json, optional, toggle } from "#properties/harness/cli/commands/flags.ts"
 import type { ReplayFlags } from "#properties/harness/cli/commands/replay/rerun.ts"
 import { properties } from "#properties/harness/engine/mode/shared-flags.ts"
 
@@ -11,6 +11,7 @@ export const replay = Command.make("replay", {
     "Play the run without the step or fault of this number, or without the planted bug (bug), and compare"),
   properties: optional(Flag.String("properties"), properties.description),
   module: optional(Flag.String("file"), "The module with the design or the TypeScript controllers that the trace ran"),
+  secretValues: toggle("secret-values", "With --to, keep the values of Secrets that the file has"),
   json
 }, handler(async ({ omit, properties, ...given }: ReplayFlags & Record<"omit" | "properties", string | undefined>) => {
   const { loadChoice } = await import("#properties/harness/engine/mode/user-properties.ts")

@@ -17,10 +17,11 @@ it("yields to the command line, and leaves other modes alone", async () => {
   enterFileTree({ "plimsoll.yaml": "kustomize: prod\nruns: 3\nseed: 2" })
   const config = "plimsoll.yaml"
   expect(await completed({})).toEqual({ config, kustomize: ["prod"], runs: 3, seed: 2 })
-  expect(await completed({ filename: ["a"], runs: 0 })).toEqual({ config, filename: ["a"], runs: 0, seed: 2 })
+  expect(await completed({ filename: ["prod/a"], runs: 0 })).toEqual({ config, filename: ["prod/a"], runs: 0, seed: 2 })
   expect(await completed({ about: "etcd" })).toEqual({ about: "etcd" })
   // The check of a controller reads the file for its waivers, and takes no flag from it.
-  expect(await completed({ filename: ["a"], command: ["b"] })).toEqual({ config, filename: ["a"], command: ["b"] })
+  const ofController = { kustomize: ["prod"], command: ["b"] }
+  expect(await completed(ofController)).toEqual({ config, ...ofController })
 })
 
 it.each([

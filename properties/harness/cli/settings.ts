@@ -6,6 +6,7 @@ import type { Mode } from "#properties/harness/engine/mode/mode.ts"
 import { reportFlags } from "#properties/harness/engine/mode/shared-flags.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
+import type { Settings } from "#properties/harness/manifests/settings.ts"
 
 const defaultFile = "plimsoll.yaml"
 
@@ -17,20 +18,40 @@ const hasDefaultFile = (given: Given): boolean =>
 
 const namesInput = (given: Given): boolean => "filename" in given || "kustomize" in given
 
+const settingsIn = async (file: string): Promise<Settings> =>
+  (await import("#properties/harness/manifests/settings.ts")).readSettings(file)
+
+/** The settings of the file in the current directory, if they are for the input of this command. */
+const unnamedSettings = async (given: Given, isOfController: boolean): Promise<Settings | undefined> => {
+  if (!hasDefaultFile(given)) return undefined
+  const { areForInput, checkUnnamedFlags, checkUnnamedServers } =
+    await import("#properties/harness/cli/unnamed-settings.ts")
+  const settings = await settingsIn(defaultFile)
+  if (!namesInput(given) && !namesInput(givenIn(settings.flags)) && !isOfController) return undefined
+  if (!areForInput(settings, given)) {
+    console.error(`plimsoll: ${defaultFile} names another input, and is not used; --config ${defaultFile} uses it`)
+    return undefined
+  }
+  if (isOfController) checkUnnamedServers(defaultFile, settings)
+  else checkUnnamedFlags(defaultFile, settings, given)
+  return settings
+}
+
 /** A flag replaces its setting. The check of a controller reads none of the flags. Rejects with BadInput. */
 export const withSettings = async (given: Given, modes: ReadonlyArray<Mode>): Promise<Given> => {
-  if ([controller, e2e].includes(selectedMode(modes, given)))
-    return hasDefaultFile(given) ? { config: defaultFile, ...given } : given
+  const isNamed = "config" in given
+  if ([controller, e2e].includes(selectedMode(modes, given))) {
+    return isNamed || (await unnamedSettings(given, true)) === undefined ? given : { config: defaultFile, ...given }
+  }
   const mayCheckManifests =
     selectedMode(modes, given) === manifests ||
     Object.keys(given).every((key) => key in manifests.flags || key in reportFlags)
-  if (!mayCheckManifests || !("config" in given || hasDefaultFile(given))) return given
+  if (!mayCheckManifests) return given
   const config = String(given["config"] ?? defaultFile)
-  const { readSettings } = await import("#properties/harness/manifests/settings.ts")
+  const settings = await (isNamed ? settingsIn(config) : unnamedSettings(given, false))
+  if (settings === undefined) return given
   const replaced = namesInput(given) ? { filename: [], kustomize: [] } : {}
-  const completed = givenIn({ ...readSettings(config).flags, ...replaced, ...given, config })
+  const completed = givenIn({ ...settings.flags, ...replaced, ...given, config })
   if (namesInput(completed)) return completed
-  if ("config" in given)
-    throw new BadInput({ message: `${config} has neither filename nor kustomize; add one, or give -f` })
-  return given
+  throw new BadInput({ message: `${config} has neither filename nor kustomize; add one, or give -f` })
 }

@@ -14,6 +14,7 @@ export const show = Command.make("show", {
     "Explain KIND/NAME or KIND/NAMESPACE/NAME instead of the violation; implies --why"),
   covers: Flag.String("covers").pipe(Flag.withDescription(coversFlag.description), Flag.atLeast(0)),
   keepContents: toggle("keep-contents", keepContentsFlag.description),
+  secretValues: toggle("secret-values", "With --scenario, keep the values of Secrets that the trace has"),
   all: toggle("all", "With --why, print every event that led to it"),
   at: optional(Flag.String("at"),
     "The moment: an event's number, a time such as 5m30s, or violation-10s (default: the violation, or the end)"),

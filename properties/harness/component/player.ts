@@ -198,7 +198,9 @@ export class Player {
       signal,
       checks: { ...checks, profiles: profileNames, ...(director && { director }) },
       openFiles:
-        trace && ((started) => new SessionFiles(dirname(trace.path), basename(trace.path, ".ndjson"), started, warn)),
+        trace &&
+        ((started) =>
+          new SessionFiles(dirname(trace.path), basename(trace.path, ".ndjson"), started, { onLoss: warn })),
       onViolation: (broken) => {
         if (!breaksOwnSpecification(broken, replaced)) listener.onViolation?.(broken, stalls.soFar.hasStalled)
       },

@@ -21,9 +21,7 @@ import {
   optionalRow,
   type Report
 } from "#properties/harness/engine/report/report.ts"
-import { secretWarnings } from "#properties/harness/engine/report/secret-values.ts"
 import { duration } from "#properties/harness/engine/report/terminal.ts"
-import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { externalOnly } from "#properties/replaced.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
@@ -271,7 +269,6 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
     seed,
     input: given?.file,
     warnings: [
-      ...secretWarnings(!knownSecrets.isEmpty),
       ...(doubt === undefined ? [] : [doubt]),
       ...waiversOf(checked)
         .filter(({ writes }) => writes === 0)

@@ -22,6 +22,8 @@ export const rerunCommand = (played: object, { cast, flags }: Setting): string =
     "failOn",
     "clock",
     "turnSeconds",
+    "hostNetwork",
+    "env",
     "properties",
     "require",
     "waive"

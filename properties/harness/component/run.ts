@@ -34,7 +34,7 @@ import { requirePosix } from "#properties/harness/engine/processes/posix.ts"
 import { temporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
 import { describeFileError } from "#properties/harness/engine/files/bad-input.ts"
 import { shardOf } from "#properties/harness/engine/mode/shard.ts"
-import { BadInput, probeDirectory } from "#properties/harness/engine/report/outcome.ts"
+import { BadInput, createDirectory, probeDirectory } from "#properties/harness/engine/report/outcome.ts"
 import { warn } from "#properties/harness/engine/report/output-directory.ts"
 import type { Report } from "#properties/harness/engine/report/report.ts"
 import { componentNamed } from "#properties/harness/external/server/without.ts"
@@ -197,7 +197,7 @@ export const checkComponent = async (flags: ComponentFlags, context: ModeContext
     )
   )
   probeDirectory(context.out.path)
-  if (flags.corpus !== undefined) probeDirectory(flags.corpus)
+  if (flags.corpus !== undefined) probeDirectory(flags.corpus, createDirectory)
 
   const kubernetes = flags.confirm ? await kubernetesFor(context) : undefined
   const setup = {

@@ -15,18 +15,20 @@ import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 import type { Counterexample } from "#properties/harness/controller/trials/counterexample.ts"
 import { commandText } from "#properties/harness/engine/report/command-text.ts"
 import { writeText } from "#properties/harness/engine/report/outcome.ts"
-import { type OutputDirectory, writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
+import { type OutputDirectory, warn, writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
 import { type Finding, findingOf, listed } from "#properties/harness/engine/report/report.ts"
 import { duration, plural } from "#properties/harness/engine/report/terminal.ts"
 import { writePageBeside } from "#properties/harness/engine/report/write-pages.ts"
 import { faultText } from "#properties/harness/manifests/scenario/controller-faults.ts"
-import { controllerScenarioText } from "#properties/harness/manifests/scenario/write.ts"
+import { type ControllerCounterexample, controllerScenarioText } from "#properties/harness/manifests/scenario/write.ts"
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
 import { refText } from "#properties/framework/object-ref.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import type { TrialPlan } from "#properties/harness/controller/trials/trial.ts"
 import { guessedAnswers, hasCalledServers } from "#properties/harness/controller/world-report.ts"
 import { repeatedFiles } from "#traces/format.ts"
+import { standInDifference } from "#properties/harness/engine/run/input-stand-ins.ts"
+import { withScenarioStandIns } from "#properties/harness/controller/scenario-stand-ins.ts"
 
 type Given = Pick<ControllerInput, "apply" | "install" | "samples">
 
@@ -107,6 +109,8 @@ const replayCommand = (scenario: string, { faults, workload }: TrialPlan, { camp
   return commandText(["check"], {
     filename: scenario,
     ...Object.fromEntries(changed),
+    hostNetwork: flags.hostNetwork || undefined,
+    env: flags.env,
     deployment: flags.deployment ?? implied,
     config: servers.length + podLogs.length + podExecs.length > 0 ? flags.config : undefined,
     world: hasCalledServers(campaign) ? workload.world!.name : undefined,
@@ -118,7 +122,8 @@ const replayCommand = (scenario: string, { faults, workload }: TrialPlan, { camp
 const scenarioText = (
   path: string,
   { broken, input, plan }: Counterexample["trial"],
-  given: ControllerInput
+  given: ControllerInput,
+  keepsSecretValues: boolean
 ): string => {
   const { faults, seed, workload } = plan
   const { application, initial, isGenerated } = workload
@@ -130,7 +135,7 @@ const scenarioText = (
     (metadata.namespace ?? sample.metadata.namespace) === sample.metadata.namespace
   const own = (ids: ReadonlyArray<string> = []): ReadonlyArray<string> => ids.filter((id) => id.startsWith("operator."))
   const later = workload.steps.flatMap((step) => (step.type === "apply" ? (step.objects ?? []) : []))
-  return controllerScenarioText(path, {
+  const counterexample: ControllerCounterexample = {
     ...given,
     application: { objects: [...application.objects, ...initial, ...later] },
     steps: workload.steps,
@@ -146,7 +151,8 @@ const scenarioText = (
     broken,
     faults,
     seed
-  })
+  }
+  return controllerScenarioText(path, keepsSecretValues ? counterexample : withScenarioStandIns(counterexample, given))
 }
 
 export interface Context {
@@ -156,7 +162,7 @@ export interface Context {
   readonly out: OutputDirectory
 }
 
-/** The files may hold the Secrets that the controller wrote, and its log. */
+/** The files are private, because they hold the controller's objects and its log. */
 export const writtenFinding = (found: Counterexample, context: Context): Finding => {
   const { campaign, input: given, out } = context
   const { broken, input, plan } = found.trial
@@ -167,11 +173,13 @@ export const writtenFinding = (found: Counterexample, context: Context): Finding
     const skip = [...(choice.skip ?? []), ...found.trial.ownViolations.map((own) => own.broken.id)]
     const checks = trialChecks({ ...plan.workload, choice: { ...choice, skip } }, input.script!)
     const repeat = replayCommand(repeatedFiles.scenario, plan, context)
-    const { text } = record(input, checks, { why: "a trial of a controller", repeat })
+    const stored = out.storable(input)
+    const { result, text } = record(stored, checks, { why: "a trial of a controller", repeat })
+    if (stored !== input && !result.all.some(({ id }) => id === broken.id)) warn(standInDifference(paths.trace))
     writeText(paths.trace, text, true)
   })
   const scenario = writtenIfPossible(paths.scenario, () => {
-    writeText(paths.scenario, scenarioText(paths.scenario, found.trial, given), true)
+    writeText(paths.scenario, scenarioText(paths.scenario, found.trial, given, out.keepsSecretValues), true)
   })
   const sources = broken.objects.map((object, index) =>
     sourceOf(given, refText(object), index === 0 ? broken.field : undefined)

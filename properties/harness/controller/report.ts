@@ -45,7 +45,6 @@ import {
 import { limited } from "#properties/harness/engine/report/summary.ts"
 import { countsText, duration } from "#properties/harness/engine/report/terminal.ts"
 import { faultText, type FaultType, isOrdinary } from "#properties/harness/manifests/scenario/controller-faults.ts"
-import { secretWarnings } from "#properties/harness/engine/report/secret-values.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
 import type { Property } from "#properties/framework/property.ts"
@@ -130,6 +129,7 @@ const selfCheckFailures = ({ campaign, flags, program }: Checked): ReadonlyArray
 
 /** Returns the path of the controller's output in the first trial without faults, if it had any. */
 const writtenLog = ({ baseline: { first } }: Campaign, { out }: ModeContext): string | undefined => {
+  knownSecrets.add(first.input)
   const lines = (first.input.external ?? []).flatMap((input) =>
     input.type === "event" && input.event.type === "operator.logged" ? [`${knownSecrets.mask(input.event.text)}\n`] : []
   )
@@ -346,7 +346,6 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
   const faults = addedCounts(tally.injected.map(({ type }) => ({ [type]: 1 })))
   const missing = namedFaults.filter((type) => !(type in faults) && !isOrdinary(type))
   const ownFailures = savedOwnFailures(tally.ownViolations, context.out)
-  const hasInputs = found.length + ownFailures.length > 0
   return {
     claims: claimsBeside(ownFailures, claimsIn(checked)),
     ownFailures,
@@ -365,11 +364,7 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
       ...baseline.first.notSimulated
     ],
     sentences: { held: heldSentence(campaign, doubts) },
-    warnings: [
-      ...doubts,
-      ...waived.warnings.filter((one) => !isUnreadyWorkload(one)),
-      ...secretWarnings(hasInputs && !knownSecrets.isEmpty)
-    ],
+    warnings: [...doubts, ...waived.warnings.filter((one) => !isUnreadyWorkload(one))],
     facts: [
       ...factsOf(checked, faults, context.isVerbose),
       ...(coverage ? [coverageFact(coverage, context.isVerbose)] : []),

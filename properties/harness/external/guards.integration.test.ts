@@ -69,6 +69,7 @@ const check = async (flags, args, file = scenario()) => {
 describe("a controller and its child process", () => {
   it.each([
     ["on virtual time", "virtual", [], []],
+    ["in real time", "real", ["--clock=real"], []],
     ["in real time after a stall", "real", ["--turn-seconds=0.5"], ["stall"]]
   ])("reach only the simulated cluster %s", async (_, clock, flags, stall) => {
     const { port, received } = await mockHost()
@@ -77,10 +78,11 @@ describe("a controller and its child process", () => {
     expect([...received]).toEqual([])
   })
 
-  it("reach the host with --clock real, and the report says so", async () => {
+  it("reach the host with --host-network, and the report says so", async () => {
     const { port, received } = await mockHost()
     const args = ["reach-host", port, "ignore-error", "1h"]
-    const { status, stdout } = await inProcess(...argumentsOf(scenario(), ["--clock=real", "--faults=none"], args))
+    const flags = ["--clock=real", "--host-network", "--faults=none"]
+    const { status, stdout } = await inProcess(...argumentsOf(scenario(), flags, args))
     expect(status).toBe(0)
     expect(stdout).toMatch(/Network +the program can reach the host's network/)
     expect([...received].toSorted()).toEqual(["child tcp", "child udp", "program tcp", "program udp"])
@@ -111,16 +113,15 @@ describe("on a machine that refuses namespaces", () => {
     return plimsollWith({ env }, ...argumentsOf(scenario(), ["--faults=none", ...flags], args))
   }
 
-  it("a stall ends the check, and the message has the remedies", () => {
-    const { status, stderr } = checkThere(["--turn-seconds=0.5"], ["stall", "ignore-error", "1h"])
+  it("the check is refused, and the message has the remedies", () => {
+    const { status, stderr } = checkThere([], ["ignore-error", "1h"])
     expect(status).toBe(64)
-    expect(stderr).toMatch(/not permitted.*kernel.apparmor_restrict_unprivileged_userns.*--clock real/s)
+    expect(stderr).toMatch(/not permitted.*kernel.apparmor_restrict_unprivileged_userns.*--host-network/s)
   })
 
-  it("a check on virtual time says what can reach the network", () => {
-    const { status, stdout } = checkThere([], ["ignore-error", "1h"])
+  it("a check on virtual time with --host-network says what can reach the network", () => {
+    const { status, stdout } = checkThere(["--host-network"], ["ignore-error", "1h"])
     expect(status).toBe(0)
-    expect(stdout).toMatch(/^The program gets no network namespace/)
     expect(stdout).toMatch(/Network +the program's child processes and cgo can reach the host's network/)
   })
 })

@@ -5,6 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs"
 import { homedir } from "node:os"
 import { dirname, join } from "node:path"
+import { withheldVariables } from "#properties/harness/external/program-environment.ts"
 
 /** What `go run`, a Python package of `pip install --user`, and the version managers look for below the home. */
 const toolchainPaths = [
@@ -41,14 +42,15 @@ const cacheVariables = (home: string): Readonly<Record<string, string>> => ({
 
 /**
  * Creates the home beside the kubeconfig, which must be in a temporary directory. Returns the program's variables with
- * those for the home. A pod's own HOME stays, unless it is the user's.
+ * those for the home, and without the user's other ones. A pod's own HOME stays, unless it is the user's.
  */
 export const withPrivateHome = (
   kubeconfig: string,
   variables: Readonly<Record<string, string>> = {}
-): Readonly<Record<string, string>> => {
+): NodeJS.ProcessEnv => {
   const home = join(dirname(kubeconfig), "private-home")
   if (!existsSync(home)) create(home, kubeconfig)
   const { HOME: given = homedir() } = variables
-  return { ...cacheVariables(home), ...variables, HOME: join(given, ".") === homedir() ? home : given }
+  const HOME = join(given, ".") === homedir() ? home : given
+  return { ...withheldVariables(), ...cacheVariables(home), ...variables, HOME }
 }

@@ -10,6 +10,7 @@ import { Agent } from "node:https"
 import type { Server, Socket } from "node:net"
 import { connect as connectTls, type ConnectionOptions } from "node:tls"
 import { childEnvironment } from "#properties/harness/engine/processes/environment.ts"
+import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 
 const holderScript = `
 const net = require("node:net")
@@ -133,3 +134,15 @@ let opened: Promise<OpenedNetwork> | undefined
 
 /** All programs that this process starts share one namespace. */
 export const privateNetwork = (): Promise<OpenedNetwork> => (opened ??= open())
+
+/** The network of a program under test: the private one, or undefined with --host-network. Rejects with BadInput. */
+export const programNetwork = async (flags: { readonly hostNetwork: boolean }): Promise<PrivateNetwork | undefined> => {
+  if (flags.hostNetwork) return undefined
+  const result = await privateNetwork()
+  if ("network" in result) return result.network
+  throw new BadInput({
+    message:
+      "only a network namespace keeps the program from the host's network, and this machine gave none: " +
+      `${result.whyNot}\n${namespaceRequirements}.\nPass --host-network to run the program with the host's network`
+  })
+}

@@ -1,5 +1,11 @@
-/** The flags that say how a user's program is built, and on which clock it runs. */
-import { choice, defaulted, number, text, type ValuesOf } from "#properties/harness/engine/mode/mode.ts"
+/** The flags that say how a user's program is built, on which clock it runs, and what it can reach. */
+import { choice, defaulted, list, number, text, toggle, type ValuesOf } from "#properties/harness/engine/mode/mode.ts"
+
+/** What a program may have beyond its simulated cluster. */
+export const isolationFlags = {
+  hostNetwork: toggle("Let the program reach the host's network, and run it without a network namespace"),
+  env: list("Pass this environment variable on to the program: a name, or a prefix like 'AWS_*' (may be repeated)")
+}
 
 export const programFlags = {
   go: text("Build this Go package for virtual time, and run it with the arguments after --"),
@@ -7,6 +13,10 @@ export const programFlags = {
     "virtual",
     "real"
   ]),
-  turnSeconds: defaulted(number("Leave virtual time if the program computes or blocks this long at a stretch", 0.1), 10)
+  turnSeconds: defaulted(
+    number("Leave virtual time if the program computes or blocks this long at a stretch", 0.1),
+    10
+  ),
+  ...isolationFlags
 }
 export type ProgramFlags = ValuesOf<typeof programFlags> & { readonly command: ReadonlyArray<string> }

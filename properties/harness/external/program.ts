@@ -6,7 +6,7 @@ import { buildGo, type BuildOptions, type Built } from "#properties/harness/exte
 import { listingVariable } from "#properties/harness/external/go/coverage.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import type { ProgramFlags } from "#properties/harness/external/program-flags.ts"
-import { namespaceRequirements, privateNetwork } from "#properties/harness/external/private-network.ts"
+import { privateNetwork, programNetwork } from "#properties/harness/external/private-network.ts"
 import { executablePath } from "#properties/harness/engine/processes/executable.ts"
 import { temporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
@@ -53,46 +53,23 @@ export const privateCopy = (binary: string, name: string): Effect.Effect<string,
     return join(directory, name)
   })
 
-/** The user chose real time, by a flag or with a program that has no other clock. */
-const onHost = (whyReal: string): Surroundings => ({
-  whyReal,
-  hostAccess: "the program can reach the host's network"
-})
-
-/** The overlay keeps a Go program's own connections in the simulation. Only a namespace keeps the others there. */
-const onVirtualTime = async (): Promise<Surroundings> => {
-  const opened = await privateNetwork()
-  if ("network" in opened) return { whyReal: undefined }
-  const hostAccess = `the program's child processes and cgo can reach the host's network (${opened.whyNot})`
-  return { whyReal: undefined, hostAccess }
-}
-
-/** Real time for a program whose user expects virtual time, and so no access to the host's network. */
-const confined = async (whyReal: string): Promise<Surroundings> => {
-  const opened = await privateNetwork()
-  if ("network" in opened) return { whyReal, hostAccess: undefined }
-  throw new BadInput({
-    message:
-      `${whyReal}. In real time only a network namespace keeps the program from the host's network, and this machine ` +
-      `gave none: ${opened.whyNot}\n${namespaceRequirements}.\n` +
-      "Pass --clock real to run the program with the host's network"
-  })
-}
-
-const surroundingsFor = async (
-  { clock, command, go }: ProgramFlags,
-  unsupported: string | undefined
-): Promise<Surroundings> => {
-  if (clock === "real") return onHost("the command line asks for it")
+/** Why the program runs in real time. Undefined on virtual time. Throws BadInput. */
+const realTimeReason = ({ clock, command, go }: ProgramFlags, unsupported: string | undefined): string | undefined => {
+  if (clock === "real") return "the command line asks for it"
   if (go === undefined && clock === undefined && !hasVirtualBinary(command)) {
-    return onHost("the program was not built with --go or `plimsoll build`")
+    return "the program was not built with --go or `plimsoll build`"
   }
-  if (unsupported === undefined) return onVirtualTime()
-  if (clock === "virtual") throw new BadInput({ message: unsupported })
-  return confined(unsupported)
+  if (unsupported !== undefined && clock === "virtual") throw new BadInput({ message: unsupported })
+  return unsupported
 }
 
-const onlyCluster = "The program can connect only to the simulated cluster; --clock real gives it the host's network."
+/** On virtual time, the overlay keeps a Go program's own connections in the simulation, whatever the flags say. */
+const withHostAccess = async (program: Program, { hostNetwork }: ProgramFlags): Promise<Program> => {
+  if (!hostNetwork) return program
+  if (program.whyReal !== undefined) return { ...program, hostAccess: "the program can reach the host's network" }
+  if ("network" in (await privateNetwork())) return program
+  return { ...program, hostAccess: "the program's child processes and cgo can reach the host's network" }
+}
 
 const programOf = (
   flags: ProgramFlags & BuildOptions,
@@ -102,16 +79,11 @@ const programOf = (
     const { clock, command, go } = flags
     const built = go === undefined ? undefined : yield* buildGo(go, (done, text) => progress.update(done, text), flags)
     const unsupported = built?.unsupported
-    const chosen = yield* Effect.promise(() => surroundingsFor(flags, unsupported))
-    if (chosen.whyReal === undefined && chosen.hostAccess !== undefined) {
-      say(`The program gets no network namespace, so ${chosen.hostAccess}. ${namespaceRequirements}.`)
-    }
-    if (built === undefined) return { ...chosen, command }
-    if (unsupported !== undefined && clock === undefined) {
-      say(`The check runs in real time: ${unsupported}. ${onlyCluster}`)
-    }
+    const whyReal = realTimeReason(flags, unsupported)
+    if (built === undefined) return { whyReal, command }
+    if (unsupported !== undefined && clock === undefined) say(`The check runs in real time: ${unsupported}.`)
     const copy = yield* privateCopy(built.binary, "controller")
-    return { ...chosen, command: [copy, ...command], built }
+    return { whyReal, command: [copy, ...command], built }
   })
 
 /**
@@ -133,12 +105,12 @@ export const withProgram = <A>(
       const whyReal = `on virtual time the controller ${error.message}`
       if (flags.clock === "virtual")
         throw new BadInput({ message: `${whyReal}; raise --turn-seconds, or use --clock real` })
-      const surroundings = await confined(whyReal)
-      context.say(`The check starts again in real time, because ${whyReal}. ${onlyCluster}`)
-      return check({ ...program, ...surroundings })
+      context.say(`The check starts again in real time, because ${whyReal}.`)
+      return check(await withHostAccess({ ...program, whyReal }, flags))
     })
-  return program.pipe(
-    Effect.flatMap((built) => Effect.promise(() => checkOrFallBack(built))),
+  return Effect.promise(() => programNetwork(flags)).pipe(
+    Effect.andThen(program),
+    Effect.flatMap((built) => Effect.promise(() => withHostAccess(built, flags).then(checkOrFallBack))),
     Effect.scoped,
     Effect.runPromise
   )

@@ -16,6 +16,7 @@ import {
   coversFlag,
   failFast,
   filename,
+  keepContents,
   minutes,
   never,
   renderingFlags,
@@ -62,6 +63,7 @@ export const manifestsFlags = {
   suggestSeconds: defaulted(number("Total time for --suggest, in seconds", 0), 120),
   ...applicationFlags,
   secretValues,
+  keepContents,
   faults: text(
     "A list of lose-node, lose-zone, partition, kill-containers, control-plane, registry and at-once=N, or none " +
       "(default: all, one at a time). With --properties, also the other faults that an assumption can name"

@@ -133,11 +133,11 @@ const checkApplied = async (flags: ManifestsFlags, context: ModeContext): Promis
 }
 
 export const checkManifests = async (flags: ManifestsFlags, context: ModeContext): Promise<Report> => {
-  const { cluster, covers, namespace } = flags
+  const { cluster, covers, namespace, secretValues } = flags
   const onProgress = readingProgress(context.progress)
   const kubernetes = releaseInFlag(flags.kubernetes)
   const checks = flags.properties === undefined ? [] : [readText(flags.properties)]
-  const options = { checks, cluster, covers, kubernetes, namespace, onProgress, isLean: true }
+  const options = { checks, cluster, covers, kubernetes, namespace, onProgress, secretValues, isLean: true }
   const snapshot = await loadSnapshot(flags.filename, options)
   const ofSweep = (["bound", "shard"] as const).find((name) => flags[name] !== undefined) ?? (flags.never[0] && "never")
   if (snapshot !== undefined && ofSweep)

@@ -75,6 +75,7 @@ export interface Options {
   readonly isLean?: boolean
   /** The texts of the user's expectations and modules. The values that they may read get no stand-ins. */
   readonly checks?: ReadonlyArray<string>
+  readonly secretValues?: boolean | undefined
 }
 
 export interface LoadedSnapshot {
@@ -196,7 +197,7 @@ const load = (state: ClusterState, found: ReadonlyArray<Found>, options: Options
   const times = timesOf(state)
   const release = releaseOfSnapshot(state, found, options)
   const kept = contentsReadBy(options.checks ?? [])
-  const standIns = new NumberedStandIns(kept)
+  const standIns = new NumberedStandIns(options.secretValues === true ? [...kept, "Secret"] : kept)
   const { problems, store, unknown } = storeFor(found, standIns, times, release.topology.kubernetes)
   const configurations = store(found.flatMap(asConfiguration))
   const isRestored = ({ resource }: Found): boolean =>

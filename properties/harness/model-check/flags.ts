@@ -22,7 +22,7 @@ export const designFlags = {
 export type DesignFlags = ValuesOf<typeof designFlags>
 
 const { allow, cluster, destination, environment, expect, filename, from, helmTimeout, kustomize } = manifestsFlags
-const { kubernetes, namespace, properties, release, secretValues, set, source, values } = manifestsFlags
+const { keepContents, kubernetes, namespace, properties, release, secretValues, set, source, values } = manifestsFlags
 
 export const workloadFlags = {
   filename,
@@ -42,6 +42,7 @@ export const workloadFlags = {
   expect,
   properties,
   secretValues,
+  keepContents,
   faults: text("lose-node or none (default: lose-node)"),
   lag: defaulted(integer("Number of commits by which a controller's or the scheduler's caches may be behind", 0), 0),
   crashes: defaulted(integer("Number of crashes of the controller manager or the scheduler; implies --lag 1", 0), 0),

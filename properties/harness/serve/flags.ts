@@ -1,7 +1,15 @@
 /** The flags of `serve`. */
 import { choice, defaulted, integer, text, toggle, type ValuesOf } from "#properties/harness/engine/mode/mode.ts"
-import { command, filename, kubernetes, properties } from "#properties/harness/engine/mode/shared-flags.ts"
+import {
+  command,
+  filename,
+  keepContents,
+  kubernetes,
+  properties,
+  secretValues
+} from "#properties/harness/engine/mode/shared-flags.ts"
 import { profiles } from "#properties/harness/external/server/profile-names.ts"
+import { isolationFlags } from "#properties/harness/external/program-flags.ts"
 
 export const profile = choice(
   "api is the API server alone; controllers adds garbage collection and namespace deletion; cluster adds the rest",
@@ -13,13 +21,16 @@ export const sessionFlags = {
     "Inject faults at clients' writes: all, or a list of faults, rate=N, agent=, verb=, resource= and manager="
   ),
   seed: defaulted(integer("Seed of the cluster's latencies, names and UIDs"), 1),
-  properties
+  properties,
+  secretValues,
+  keepContents
 }
 
 export const serveFlags = {
   command: command("a controller to start with the kubeconfig"),
   profile: defaulted(profile, "cluster"),
   ...sessionFlags,
+  ...isolationFlags,
   cluster: text("A cluster description, or the output of `kubectl get nodes -o yaml` (default: 3 nodes in 3 zones)"),
   kubernetes,
   without: text(

@@ -19,7 +19,6 @@ import { countsText, duration } from "#properties/harness/engine/report/terminal
 import { writePageBeside } from "#properties/harness/engine/report/write-pages.ts"
 import type { SessionVerdict } from "#properties/harness/external/server/verdict.ts"
 import type { Selection } from "#properties/harness/engine/check/selection.ts"
-import { secretWarnings } from "#properties/harness/engine/report/secret-values.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import { breaksOwnSpecification } from "#properties/harness/engine/check/blame.ts"
 import { claimsBeside, ownFailureOf } from "#properties/harness/engine/report/own-failures.ts"
@@ -29,7 +28,6 @@ import type { Replaced } from "#model/events/replaceable.ts"
 export interface Session extends Omit<SessionVerdict, "verdict"> {
   readonly findings: ReadonlyArray<Finding>
   readonly cases: CaseCounts
-  readonly holdsSecrets: boolean
   readonly warnings: ReadonlyArray<Warning>
   readonly notSimulated: ReadonlyArray<string>
 }
@@ -97,10 +95,7 @@ export const sessionsReport = (
     // A missed deadline ends the checks of its session.
     hasNoJudgedRun:
       ownFailures.length > 0 && ownBySession.every((some) => some.some(({ kind }) => kind === "liveness")),
-    warnings: [
-      ...sessions.flatMap((session) => session.warnings),
-      ...secretWarnings(sessions.some((session) => session.holdsSecrets))
-    ],
+    warnings: sessions.flatMap((session) => session.warnings),
     notChecked: [...new Set(sessions.flatMap((session) => session.notSimulated))],
     knownDefects: knownDefectsIn(cases),
     undecided,
@@ -111,14 +106,7 @@ export const sessionsReport = (
 }
 
 const verdictOf = (
-  {
-    cases: _cases,
-    findings: _findings,
-    holdsSecrets: _holdsSecrets,
-    notSimulated: _notSimulated,
-    warnings: _warnings,
-    ...session
-  }: Session,
+  { cases: _cases, findings: _findings, notSimulated: _notSimulated, warnings: _warnings, ...session }: Session,
   conclusion: Conclusion
 ): SessionVerdict => ({ verdict: conclusion.verdict, ...session, undecided: reasonsOf(conclusion) })
 

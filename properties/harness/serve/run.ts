@@ -27,6 +27,7 @@ import { loadSnapshot } from "#properties/harness/manifests/snapshot.ts"
 import { preparedSnapshot } from "#properties/harness/manifests/snapshot/prepared.ts"
 import { releaseInFlag } from "#properties/harness/engine/mode/kubernetes-flag.ts"
 import { withStatedRelease } from "#properties/harness/manifests/kubernetes-release.ts"
+import { programNetwork } from "#properties/harness/external/private-network.ts"
 
 const whatIsServed = (profile: Profile, { replaced, workers }: Topology): string =>
   profile === "cluster" ? `cluster of ${plural(workers.length, "node")}${replaced ? ` without ${replaced}` : ""}`
@@ -37,7 +38,8 @@ const initialCluster = async (flags: ServeFlags): Promise<Prepared> => {
   const { cluster, filename, profile, without } = flags
   const kubernetes = releaseInFlag(flags.kubernetes)
   const checks = flags.properties === undefined ? [] : [readText(flags.properties)]
-  const snapshot = profile === "cluster" ? await loadSnapshot(filename, { checks, cluster, kubernetes }) : undefined
+  const options = { checks, cluster, kubernetes, secretValues: flags.secretValues }
+  const snapshot = profile === "cluster" ? await loadSnapshot(filename, options) : undefined
   if (snapshot !== undefined && without !== undefined) {
     throw new BadInput({ message: "--without needs manifests, and -f names a snapshot" })
   }
@@ -78,8 +80,8 @@ export const serveCluster = async (given: ServeFlags, context: ModeContext): Pro
   let ownRequests = 0
   const session = await runSession({
     input, checks, port, listening: { host }, properties, out, say, endsWithParent: given.endWithParent, faults,
-    signal: context.signal,
-    owns: command.length === 0 ? undefined : { command, kubeconfig: resolve(kubeconfig) },
+    signal: context.signal, secretValues: given.secretValues,
+    owns: command.length === 0 ? undefined : { command, network: await programNetwork(given) },
     onReady: async (server, cluster) => {
       await createObjects(cluster, prepared, profile === "cluster")
       ownRequests = cluster.requests

@@ -21,7 +21,7 @@ import { preferSmallHeap } from "#properties/harness/external/server/small-heap.
 import { liveFinding, type Session, violationJson } from "#properties/harness/serve/report.ts"
 import { withReached } from "#properties/harness/engine/report/claims.ts"
 import type { Options } from "#properties/harness/engine/run.ts"
-import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
+import { type Endpoint, realTimeEndpoint } from "#properties/harness/external/server/private-server.ts"
 
 export interface SessionOptions {
   readonly input: RunInput
@@ -31,6 +31,7 @@ export interface SessionOptions {
   /** The file of the user's properties, which a replay needs. */
   readonly properties: string | undefined
   readonly out: string
+  readonly secretValues: boolean
   /** Ends the session. */
   readonly signal: AbortSignal
   /** The session also ends when the process that started this one has ended. */
@@ -38,7 +39,7 @@ export interface SessionOptions {
   readonly say: (text: string) => void
   readonly faults?: FaultSettings | undefined
   /** A controller that is started after `onReady`, and again whenever it exits. */
-  readonly owns?: Pick<OwnedOptions, "command" | "kubeconfig"> | undefined
+  readonly owns?: Pick<OwnedOptions, "command" | "network"> | undefined
   /** Called when clients can connect. If it throws, the session leaves no files. */
   readonly onReady: (server: Listening, cluster: LiveCluster) => Promise<void> | void
 }
@@ -91,7 +92,6 @@ export const finishSession = async (
     // Nothing runs in a cluster without nodes, as under envtest.
     notSimulated: input.topology.workers.length > 0 ? cluster.notes.notSimulated : [],
     overruledObjects: released.overruled,
-    holdsSecrets: !knownSecrets.isEmpty,
     foreignWrites: released.writes, releasedObjects: released.size, session_ms: input.safety_ms,
     after_ms: result.counts.virtual_ms - input.safety_ms, lines: result.counts.lines, trace: files.trace,
     ...input.topology.replaced
@@ -102,20 +102,22 @@ export const finishSession = async (
 type OnFailure = (error: unknown) => void
 
 const controllerOf = (
-  { owns, say }: SessionOptions, cluster: LiveCluster, scope: Scope.Scope, onFailure: OnFailure
+  { owns, say }: SessionOptions, endpoint: Endpoint | undefined, cluster: LiveCluster, scope: Scope.Scope,
+  onFailure: OnFailure
 ): OwnedController | undefined => {
-  if (owns === undefined) return undefined
+  if (owns === undefined || endpoint === undefined) return undefined
   const onExit = (how: string): void => {
     say(`${owns.command[0]} exited ${how}, and will be started again`)
     setTimeout(() => void controller.start().catch(onFailure), restart_ms).unref()
   }
-  const controller = new OwnedController({ ...owns, scope, cluster, onLine: say, onExit })
+  const { kubeconfig } = endpoint
+  const controller = new OwnedController({ ...owns, kubeconfig, scope, cluster, onLine: say, onExit })
   return controller
 }
 
-export const openFiles = (out: string, input: RunInput): SessionFiles => {
+export const openFiles = (out: string, input: RunInput, keepsSecretValues: boolean): SessionFiles => {
   try {
-    return new SessionFiles(out, reserveName(out), input, warn)
+    return new SessionFiles(out, reserveName(out), input, { keepsSecretValues, onLoss: warn })
   } catch (error) {
     throw new BadInput({ message: `cannot write to ${out}: ${describeFileError(error)}` })
   }
@@ -130,24 +132,27 @@ interface Served {
 }
 
 /** The port, the faults and the controller end with this effect. */
-const serveClients = (options: SessionOptions): Effect.Effect<Served> => Effect.gen(function* () {
-  const { checks, endsWithParent, out, say, signal } = options
+const serveClients = (options: SessionOptions): Effect.Effect<Served, BadInput> => Effect.gen(function* () {
+  const { checks, endsWithParent, out, owns, say, signal } = options
   const server = yield* Effect.promise(() => listenOn(options))
   yield* Effect.addFinalizer(() => Effect.sync(() => server.close()))
   const { topology, ...rest } = startingNow(options.input)
   const input = { ...rest, topology: { ...topology, discoversAtOnce: true, rootCertificate: server.certificate } }
-  const files = openFiles(out, input)
+  // The controller has a server of its own, because it cannot reach the host's port.
+  const endpoint = owns && (yield* realTimeEndpoint(topology.rbac === true, owns.network !== undefined))
+  const files = openFiles(out, input, options.secretValues)
   const failure = Deferred.makeUnsafe<never>()
   const onFailure: OnFailure = (error) => void Deferred.doneUnsafe(failure, Effect.die(error))
   const faultSteps = new FaultSteps(input.topology)
   const cluster = new LiveCluster({ input, checks, files, onFailure, onEvent: faultSteps.onEvent,
+    webhookAgent: owns?.network?.webhookAgent,
     onViolation: (broken) => say(`${violationText(broken).join("\n")}\n`) })
   let hasStarted = false
   yield* Effect.addFinalizer((exit) => Effect.sync(() => {
     cluster.close()
     if (Exit.isFailure(exit) && !hasStarted) files.discard()
   }))
-  const controller = controllerOf(options, cluster, yield* Effect.scope, onFailure)
+  const controller = controllerOf(options, endpoint, cluster, yield* Effect.scope, onFailure)
   const ended = yield* Effect.abortSignal
   const faults = options.faults
     && new RandomFaults({ ...options.faults, cluster, controller, say, seed: input.seed, signal: ended })
@@ -156,7 +161,9 @@ const serveClients = (options: SessionOptions): Effect.Effect<Served> => Effect.
     say(text)
     return text
   }
-  server.serve(Object.assign(faults?.backend ?? cluster, { playFault }))
+  const backend = Object.assign(faults?.backend ?? cluster, { playFault })
+  server.serve(backend)
+  endpoint?.server!.serve(backend)
   const start = Effect.promise(async () => {
     await options.onReady(server, cluster)
     await controller?.start()

@@ -1,7 +1,7 @@
 /** Writes the exported specification into a directory that may hold an earlier export, and files of the user's own. */
 import { lstatSync, readFileSync, realpathSync, rmSync, type Stats } from "node:fs"
 import { join, sep } from "node:path"
-import { BadInput, probeDirectory, writeText } from "#properties/harness/engine/report/outcome.ts"
+import { BadInput, createDirectory, probeDirectory, writeText } from "#properties/harness/engine/report/outcome.ts"
 import { describeFileError } from "#properties/harness/engine/files/bad-input.ts"
 import { indexPath } from "#properties/harness/spec/spec.ts"
 
@@ -31,7 +31,7 @@ const statOf = (file: string): Stats | undefined =>
  * Throws BadInput before it writes anything if any other file would be overwritten.
  */
 export const writeExport = (directory: string, files: ReadonlyMap<string, string>): ReadonlyArray<string> => {
-  probeDirectory(directory)
+  probeDirectory(directory, createDirectory)
   const earlier = earlierFiles(directory)
   for (const [path, text] of files) {
     const file = join(directory, path)

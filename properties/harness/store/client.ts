@@ -18,6 +18,7 @@ import {
   storedOf,
   type TxnResponse
 } from "#properties/harness/store/wire.ts"
+import type { Launch } from "#properties/harness/store/process.ts"
 
 export interface ReadOptions extends Partial<Pick<Read, "atRevision" | "limit" | "only">> {
   /** True for a page of a list with a selector, which the API server never streams. */
@@ -45,22 +46,22 @@ const outcomeOf = (response: TxnResponse | undefined): Write["outcome"] => {
 export class Client {
   readonly name: string
   connection: Connection
-  readonly #port: number
+  readonly #launch: Launch
   readonly #journal: Journal
   readonly #streaming: Streaming
 
-  constructor(port: number, journal: Journal, streaming: Streaming) {
+  constructor(launch: Launch, journal: Journal, streaming: Streaming) {
     this.#streaming = streaming
     this.name = journal.name("client ")
-    this.#port = port
+    this.#launch = launch
     this.#journal = journal
-    this.connection = new Connection(port, journal)
+    this.connection = new Connection(launch, journal)
   }
 
   /** Does nothing if the connection is open. Throws RunEnded. */
   reconnect(): void {
     this.#journal.ended.throwIfAborted()
-    if (!this.connection.isOpen) this.connection = new Connection(this.#port, this.#journal)
+    if (!this.connection.isOpen) this.connection = new Connection(this.#launch, this.#journal)
   }
 
   cut(): void {

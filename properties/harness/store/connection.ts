@@ -1,10 +1,10 @@
 /** One connection to the store. A broken connection stays broken, and its calls fail. */
-import { connect } from "node:net"
+import type { Socket } from "node:net"
 import { Duplex } from "node:stream"
 import { type MethodName, methodOf } from "#properties/harness/external/real-etcd/api.ts"
 import { GrpcClient, type GrpcStream } from "#properties/harness/external/real-etcd/grpc.ts"
 import type { Journal } from "#properties/harness/store/journal.ts"
-import { loopback } from "#properties/harness/store/process.ts"
+import { connectTo, type Launch } from "#properties/harness/store/process.ts"
 
 /** A store that is silent for this long may be starved by a busy host, so the run is inconclusive. */
 export const silence_s = 60
@@ -26,19 +26,27 @@ export interface StreamReply<Response> {
  * abort if such a callback closes a stream (nodejs/node#38964). With any other duplex, the callbacks run after the
  * parser has returned.
  */
-const dial = (port: number): Duplex => {
-  const socket = connect(port, loopback).setNoDelay()
+const dial = (launch: Launch): Duplex => {
+  let socket: Socket | undefined
+  const follow = (connected: Socket): void => {
+    socket = connected.setNoDelay()
+    socket.on("data", (chunk) => duplex.push(chunk))
+    socket.on("error", () => {}).on("close", () => duplex.destroy())
+  }
   const duplex = new Duplex({
+    // Writes and the destruction wait for this.
+    construct: (done) =>
+      void connectTo(launch)
+        .then(follow, () => void duplex.destroy())
+        .then(() => done()),
     read: () => {},
-    write: (chunk: Buffer, _encoding, done) => void socket.write(chunk, done),
-    final: () => void socket.destroy(),
+    write: (chunk: Buffer, _encoding, done) => void socket?.write(chunk, done),
+    final: () => void socket?.destroy(),
     destroy: (_error, done) => {
-      socket.destroy()
+      socket?.destroy()
       done()
     }
   })
-  socket.on("data", (chunk) => duplex.push(chunk))
-  socket.on("error", () => {}).on("close", () => duplex.destroy())
   return duplex
 }
 
@@ -48,9 +56,9 @@ export class Connection {
   readonly #journal: Journal
   readonly #onClose = new Set<() => void>()
 
-  constructor(port: number, journal: Journal) {
+  constructor(launch: Launch, journal: Journal) {
     this.#journal = journal
-    this.#grpc = new GrpcClient(dial(port), () => this.close())
+    this.#grpc = new GrpcClient(dial(launch), () => this.close())
   }
 
   /** Throws RunEnded if the run has ended before the call. */

@@ -2,6 +2,7 @@
 import { componentFlags } from "#properties/harness/component/flags.ts"
 import { defaulted, integer, list, number, text, toggle, type ValuesOf } from "#properties/harness/engine/mode/mode.ts"
 import { command } from "#properties/harness/engine/mode/shared-flags.ts"
+import { isolationFlags } from "#properties/harness/external/program-flags.ts"
 
 const { clock, failFast, minutes, only, seed, skip, skipGroup, without } = componentFlags
 
@@ -14,6 +15,7 @@ export const storeFlags = {
   kubernetes: text("The release of kube-apiserver whose requests to send, from 1.34 to 1.37 (default: 1.36)"),
   without,
   clock,
+  ...isolationFlags,
   case: componentFlags.case,
   skipGroup,
   specUrl: text("Where conformance.html finds the specification (default: the page does not link to it)"),

@@ -1,12 +1,16 @@
 /** The process of a store, on ports and a directory of its own. */
 import { randomInt } from "node:crypto"
-import { createServer } from "node:net"
+import { once } from "node:events"
+import { connect, createServer, type Socket } from "node:net"
 import { createInterface } from "node:readline"
 import { setTimeout as sleep } from "node:timers/promises"
 import { Effect, Exit, Scope } from "effect"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { type Child, childProcess, describeExit } from "#properties/harness/engine/processes/child.ts"
 import { LogExcerpt } from "#properties/harness/external/server/log-excerpt.ts"
+import { temporaryFile } from "#properties/harness/engine/processes/temporary-directory.ts"
+import { withPrivateHome } from "#properties/harness/external/private-home.ts"
+import type { PrivateNetwork } from "#properties/harness/external/private-network.ts"
 
 export const loopback = "127.0.0.1"
 
@@ -31,16 +35,30 @@ const freePort = async (taken: ReadonlyArray<string>): Promise<string> => {
 export interface Launch {
   readonly command: ReadonlyArray<string>
   readonly port: number
+  /** Undefined for the host's network. */
+  readonly network: PrivateNetwork | undefined
+}
+
+/** Rejects if nothing listens on the store's port. */
+export const connectTo = async ({ network, port }: Launch): Promise<Socket> => {
+  if (network !== undefined) return network.connect(port)
+  const socket = connect(port, loopback)
+  await once(socket, "connect")
+  return socket
 }
 
 /** Fills in {data}, {port}, {port2} and so on. */
-export const launchOf = async (template: ReadonlyArray<string>, directory: string): Promise<Launch> => {
+export const launchOf = async (
+  template: ReadonlyArray<string>,
+  directory: string,
+  network: PrivateNetwork | undefined
+): Promise<Launch> => {
   const values = new Map([["{data}", directory]])
   for (const name of new Set(template.join(" ").match(/\{port\d*\}/g))) {
     values.set(name, await freePort([...values.values()]))
   }
   const command = template.map((word) => word.replaceAll(/\{\w+\}/g, (name) => values.get(name) ?? name))
-  return { command, port: Number(values.get("{port}")) }
+  return { command, network, port: Number(values.get("{port}")) }
 }
 
 export class StoreProcess {
@@ -61,7 +79,16 @@ export class StoreProcess {
   async start(): Promise<void> {
     await this.#awaitFreePort()
     const scope = Scope.makeUnsafe()
-    const starting = childProcess({ command: this.#launch.command, stdio: ["ignore", "pipe", "pipe"], isGroup: true })
+    const { command, network } = this.#launch
+    const starting = Effect.flatMap(temporaryFile("kubeconfig", ""), (kubeconfig) =>
+      childProcess({
+        command,
+        launcher: network?.launcher,
+        variables: withPrivateHome(kubeconfig),
+        stdio: ["ignore", "pipe", "pipe"],
+        isGroup: true
+      })
+    )
     const child = await Effect.runPromise(Scope.provide(starting, scope))
     this.#running = { child, scope }
     for (const input of [child.process.stdout!, child.process.stderr!]) {
@@ -91,7 +118,9 @@ export class StoreProcess {
   async #awaitFreePort(): Promise<void> {
     const { port } = this.#launch
     for (let attempt = 0; attempt < portAttempts_max; attempt++) {
-      if (await isFree(port)) return
+      const socket = await connectTo(this.#launch).catch(() => undefined)
+      if (socket === undefined) return
+      socket.destroy()
       await sleep(100)
     }
     throw new BadInput({

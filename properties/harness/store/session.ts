@@ -14,6 +14,7 @@ import { Journal, RunEnded } from "#properties/harness/store/journal.ts"
 import { PatientClient, poll_ms } from "#properties/harness/store/patient-client.ts"
 import { type Launch, launchOf, loopback, StoreProcess } from "#properties/harness/store/process.ts"
 import { type RangeResponse, revisionIn } from "#properties/harness/store/wire.ts"
+import { programNetwork } from "#properties/harness/external/private-network.ts"
 
 /** Every cluster has this key. */
 const clusterKey = "/registry/namespaces/kube-system"
@@ -33,14 +34,14 @@ export class Session {
   readonly streaming: Streaming
   /** A database behind the store may keep the keys of earlier runs. */
   readonly #prefix = `/registry/plimsoll-${randomBytes(4).toString("hex")}/`
-  readonly #port: number
+  readonly #launch: Launch
   readonly #wait_s: number
   readonly #clients: Array<Client> = []
   #patient: PatientClient | undefined
 
   constructor(launch: Launch, wait_s: number, release?: string) {
     this.streaming = { state: isOn("EtcdRangeStream", release) ? "untried" : "off" }
-    this.#port = launch.port
+    this.#launch = launch
     this.#wait_s = wait_s
     this.process = new StoreProcess(launch, (how) => {
       this.journal.add({ type: "process", change: "exited", how })
@@ -68,7 +69,7 @@ export class Session {
 
   connect(): Client {
     this.journal.ended.throwIfAborted()
-    const client = new Client(this.#port, this.journal, this.streaming)
+    const client = new Client(this.#launch, this.journal, this.streaming)
     this.#clients.push(client)
     return client
   }
@@ -144,6 +145,7 @@ export interface Played {
 export interface PlayOptions {
   readonly command: ReadonlyArray<string>
   readonly waitSeconds: number
+  readonly hostNetwork: boolean
   /** The release of kube-apiserver whose requests the clients send. */
   readonly kubernetes?: string | undefined
 }
@@ -151,11 +153,12 @@ export interface PlayOptions {
 /** Throws BadInput. */
 export const play = (
   script: Script,
-  { command, kubernetes, waitSeconds }: PlayOptions,
+  { command, hostNetwork, kubernetes, waitSeconds }: PlayOptions,
   stop?: AbortSignal
 ): Promise<Played> =>
   withTemporaryDirectory("store", async (directory) => {
-    const session = new Session(await launchOf(command, directory()), waitSeconds, kubernetes)
+    const launch = await launchOf(command, directory(), await programNetwork({ hostNetwork }))
+    const session = new Session(launch, waitSeconds, kubernetes)
     const { journal, process } = session
     const interrupt = (): void => journal.end("the check was interrupted")
     stop?.addEventListener("abort", interrupt)

@@ -27,6 +27,7 @@ import { replaceSecretValues } from "#properties/harness/engine/secrets/values.t
 import { hidden } from "#properties/framework/expectations/secrets.ts"
 import type { Recorded } from "#properties/harness/engine/mode/checks.ts"
 import { pinned } from "#properties/harness/engine/shrink/counterexample.ts"
+import { storableInput } from "#properties/harness/engine/run/input-stand-ins.ts"
 
 /** With its property alone, the run of a planted bug may end before the deadline. The trace then pins its end. */
 const rerunBug = (source: Source, expected: Violation, flags: ReplayFlags): Recorded => {
@@ -43,12 +44,11 @@ const rerunSaved = (saved: SavedInput, flags: ReplayFlags): Recorded =>
 
 /** A regression must hold, so all properties check it. Any other input runs up to its violation. */
 const writeTrace = (stored: StoredTrace | SavedInput, flags: ReplayFlags, to: string): number => {
-  const { file, json } = flags
+  const { json } = flags
   probeFile(to)
   const { result: { broken, counts, undecided, verdict }, text } = "header" in stored
     ? rerunForVerdict(stored.header, stored.header.broke, flags)
     : rerunSaved(stored, flags)
-  if (!knownSecrets.isEmpty) console.error(`plimsoll: warning: ${to} holds the same values of Secrets as ${file}`)
   const isSession = "external" in Object(("header" in stored ? stored.header : stored).input)
   writeText(to, text, isSession || !knownSecrets.isEmpty)
   const outcome = `${outcomeText(broken, verdict)}: wrote ${plural(counts.lines, "event")} to ${to}`
@@ -193,12 +193,23 @@ const replayStored = (stored: StoredTrace | SavedInput, flags: ReplayFlags): num
   return replaysWithoutProperty(stored, flags) ? 0 : compareEvents(stored, flags)
 }
 
+/** With --to, the input gets stand-ins for the values of Secrets, because the new trace is computed from it. */
+const readSource = ({ file, secretValues, to }: ReplayFlags): StoredTrace | SavedInput => {
+  const stored = readStored(file)
+  const source = "header" in stored ? stored.header : stored
+  if (to === undefined || secretValues === true || source.input === undefined || "design" in source) return stored
+  const given = runInputOf(source.input, file)
+  const input = storableInput(given)
+  if (input === given) return stored
+  return "header" in stored ? { ...stored, header: { ...stored.header, input } } : { ...stored, input }
+}
+
 /** For a file that needs no module. Returns the exit code. */
-export const replay = (flags: ReplayFlags): number => replayStored(readStored(flags.file), flags)
+export const replay = (flags: ReplayFlags): number => replayStored(readSource(flags), flags)
 
 /** Loads only the module that the user gives, never one that the file names. Returns the exit code. */
 export const replayFile = async (given: ReplayFlags, omit: string | undefined): Promise<number> => {
-  const stored = readStored(given.file)
+  const stored = readSource(given)
   if ("header" in stored && stored.header.design !== undefined) {
     if (omit !== undefined) throw new BadInput({ message: `--omit ${omit}: the steps of a design depend on its code` })
     return (await import("#properties/harness/cli/commands/replay/design.ts")).replayDesign(stored, given)

@@ -7,7 +7,7 @@ import type { Line } from "#model/events.ts"
 import { holdsWith } from "#properties/harness/cli/library/holds.ts"
 import { textOf } from "#properties/harness/engine/check/violation.ts"
 import { record } from "#properties/harness/engine/mode/checks.ts"
-import { fileNameOf, writeText } from "#properties/harness/engine/report/outcome.ts"
+import { fileNameOf, probeDirectory, writeText } from "#properties/harness/engine/report/outcome.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { inputFor, type InputOptions } from "#properties/harness/cli/library/controller/input.ts"
 import * as option from "#properties/harness/cli/library/options.ts"
@@ -60,6 +60,7 @@ const explained = (input: RunInput, broken: Broken, options: Options, out: strin
   const { text } = record(broken.kind === "crash" ? input : pinned(input, broken), { ...options, controllers },
     { why: `a run with a custom controller violated ${broken.id}` }, broken)
   const file = join(out, `${fileNameOf(`${controllers[0]!.controller.name}-${broken.id}`)}.ndjson`)
+  probeDirectory(out)
   writeText(file, text)
   return [...broken.id === noException.id ? stacks.slice(0, 1) : broken.kind === "liveness" ? errors.values() : [],
     `trace: plimsoll show ${file}`].join("\n")

@@ -77,16 +77,16 @@ export const testScenario = async (
 ): Promise<ScenarioResult> => {
   option.validateValue("scenario()", "the first argument", given, option.either(option.path, option.record))
   option.validateOptions("scenario()", options, optionTypes)
-  const { allProperties = false, out = "plimsoll-out", seed, seeds = 1 } = options
+  const { allProperties = false, out = "plimsoll-out", secretValues = false, seed, seeds = 1 } = options
   const own = options.properties?.map((property, index) => validated(property, `properties[${index}]`))
   const source = given instanceof URL ? fileURLToPath(given) : given
   const written = typeof source === "string"
-    ? await loadScenario(scenarioDocument(source), dirname(source), { allProperties })
-    : await loadScenario(fromObject(source), ".", { allProperties })
-  // Nothing says what the code of a property reads.
-  const keepsValues = options.secretValues ?? (own ?? []).length > 0
-  const scenario = withStandIns(written, { keepsValues, files: written.modules })
+    ? await loadScenario(scenarioDocument(source), dirname(source), { allProperties, secretValues })
+    : await loadScenario(fromObject(source), ".", { allProperties, secretValues })
+  const needsValues = written.invocations.size > 0
+  const scenario = withStandIns(written, { keepsValues: secretValues, needsValues, files: written.modules })
   const directory = new OutputDirectory(out, "scenario()")
+  directory.keepsSecretValues = secretValues
   const played = await playScenario(scenario, { seed, seeds, out: directory, properties: own })
   directory.close()
   return scenarioResult(played, scenario)

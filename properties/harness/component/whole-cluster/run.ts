@@ -1,5 +1,4 @@
 /** `check --kubeconfig FILE`: plays the suites on a whole cluster, and judges the outcomes and the recording. */
-import { mkdirSync } from "node:fs"
 import type { Request } from "#impl/ports/api.ts"
 import { releaseOf } from "#model/kinds/releases.ts"
 import { type SuiteChoice, suiteIn } from "#properties/harness/component/suite-choice.ts"
@@ -33,10 +32,11 @@ import type { Report } from "#properties/harness/engine/report/report.ts"
 import { apiServer } from "#properties/harness/cases/protocol.ts"
 import { connect } from "#properties/harness/judge/record/cluster.ts"
 import { CannotRecord } from "#properties/harness/judge/record/errors.ts"
+import { createOutDirectory } from "#properties/harness/engine/report/outcome.ts"
 
 const recordingPath = ({ out }: ModeContext): string => {
   try {
-    mkdirSync(out.path, { recursive: true })
+    createOutDirectory(out.path)
   } catch (error) {
     throw new BadInput({ message: `cannot create ${out.path}: ${describeFileError(error)}` })
   }

@@ -20,8 +20,6 @@ export interface Tested {
   /** `writes` are the controller's while the tests ran. Undefined if Ctrl-C came before the tests. */
   readonly tests: { readonly exitCode: number; readonly writes: number } | undefined
   readonly program: Program
-  /** Why the tests had the host's network, if they had it. */
-  readonly whyOnHost: string | undefined
 }
 
 export interface Concluding extends Tested {
@@ -56,7 +54,7 @@ const testsText = ({ isInterrupted, tests }: Concluding): string => {
 }
 
 const factsOf = (concluding: Concluding): ReadonlyArray<Fact> => {
-  const { program, test, tests, whyOnHost } = concluding
+  const { flags, program, test, tests } = concluding
   const { guessed, failures } = test.contacts.calls
   const some = (texts: Iterable<string>): ReadonlyArray<string> =>
     limited(knownSecrets.maskAll([...texts]), listed_max, false)
@@ -69,7 +67,7 @@ const factsOf = (concluding: Concluding): ReadonlyArray<Fact> => {
     ["Images", `none ran; Plimsoll simulated ${plural(test.pods, "pod")} with ${plural(test.images.size, "image")}`],
     ...listed("Answers", guessed.size === 0 ? [] : ["Plimsoll made up those to", ...some(guessed)]),
     ...listed("Unreachable", some([...failures].map(([server, why]) => `${server} (${why})`))),
-    ...listed("Network", whyOnHost === undefined ? [] : [`${onHost} can reach the host's network (${whyOnHost})`])
+    ...listed("Network", flags.hostNetwork ? [`${onHost} can reach the host's network (--host-network)`] : [])
   ]
 }
 

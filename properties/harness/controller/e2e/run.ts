@@ -21,7 +21,6 @@ import { whenAborted } from "#properties/harness/engine/processes/signals.ts"
 import { probeDirectory } from "#properties/harness/engine/report/outcome.ts"
 import type { Report } from "#properties/harness/engine/report/report.ts"
 import { withPrivateHome } from "#properties/harness/external/private-home.ts"
-import { namespaceRequirements, privateNetwork } from "#properties/harness/external/private-network.ts"
 import { clockOf, hasVirtualBinary, type Program, withProgram } from "#properties/harness/external/program.ts"
 import { type Endpoint, realTimeEndpoint, virtualEndpoint } from "#properties/harness/external/server/private-server.ts"
 import { parseServedFaults } from "#properties/harness/serve/fault-flags.ts"
@@ -29,20 +28,10 @@ import { finishSession } from "#properties/harness/serve/session.ts"
 
 interface Plan extends Omit<Setup, "executable"> {
   readonly flags: E2eFlags
-  /** Why the tests have the host's network, if they have it. */
-  readonly whyOnHost: string | undefined
 }
 
 /** After Ctrl-C: the time for the tests to clean up and exit. It is the default grace period of Ginkgo. */
 const stoppedTests_max_ms = 30_000
-
-const hostNetworkReason = async ({ hostNetwork }: E2eFlags, { say }: ModeContext): Promise<string | undefined> => {
-  if (hostNetwork) return "--host-network"
-  const opened = await privateNetwork()
-  if ("network" in opened) return undefined
-  say(`The tests get no network namespace, so they can reach the host's network. ${namespaceRequirements}.`)
-  return opened.whyNot
-}
 
 /** Returns the exit code as a shell reports it. */
 const runCommand = (
@@ -66,7 +55,7 @@ const runCommand = (
 /** The processes and the ports end with this effect. */
 const runInCluster = (plan: Plan, program: Program, context: ModeContext): Effect.Effect<Tested, BadInput> =>
   Effect.gen(function* () {
-    const { flags, seed, whyOnHost } = plan
+    const { flags, seed } = plan
     const { command } = program
     const argumentsAt = flags.go === undefined ? command.length : 1
     const executable = { command, argumentsAt, readsMounts: hasVirtualBinary(command) }
@@ -75,7 +64,7 @@ const runInCluster = (plan: Plan, program: Program, context: ModeContext): Effec
     const onFailure = (error: unknown): void => void Deferred.doneUnsafe(failure, Effect.die(error))
     const ended = new AbortController()
     const signal = AbortSignal.any([ended.signal, context.signal])
-    const isConfined = whyOnHost === undefined
+    const isConfined = !flags.hostNetwork
     const endpoint = yield* clockOf(program) === "real"
       ? realTimeEndpoint(true, isConfined)
       : virtualEndpoint({ rbac: true, isPaced: true, seed, signal, onFailure, turn_max_ms: flags.turnSeconds * 1_000 })
@@ -104,12 +93,12 @@ const runInCluster = (plan: Plan, program: Program, context: ModeContext): Effec
         if (Exit.isFailure(exit)) test.files.discard()
       })
     const tests = yield* Effect.onExit(Effect.raceFirst(play, Deferred.await(failure)), close)
-    return { test, tests, program, whyOnHost }
+    return { test, tests, program }
   }).pipe(Effect.scoped)
 
 export const runTests = async (flags: E2eFlags, context: ModeContext): Promise<Report> => {
   requirePosix("plimsoll e2e")
-  const { command, controller = "", properties, seed } = flags
+  const { command, controller = "", properties, secretValues, seed } = flags
   const { out, say, signal } = context
   const faults = parseServedFaults(flags.faults, { hasCommand: true, hasNodes: true })
   const input = await readE2eInput(flags)
@@ -122,8 +111,8 @@ export const runTests = async (flags: E2eFlags, context: ModeContext): Promise<R
   const checks = { ...options, properties: [...options.properties, ...conductProperties] }
   probeDirectory(out.path)
   for (const note of input.notes) say(`Note: ${note}`)
-  const whyOnHost = await hostNetworkReason(flags, context)
-  const plan = { checks, faults, flags, input, say, seed, whyOnHost, out: out.path, world: givenWorld(flags) }
+  const world = givenWorld(flags)
+  const plan = { checks, faults, flags, input, say, secretValues, seed, world, out: out.path }
   const tested = await withProgram({ ...flags, command: wordsOf(controller) }, context, (program) =>
     Effect.runPromise(runInCluster(plan, program, context))
   )

@@ -36,6 +36,7 @@ export interface Setup {
   readonly checks: Options
   readonly seed: number
   readonly out: string
+  readonly secretValues: boolean
   readonly say: (text: string) => void
 }
 
@@ -86,7 +87,7 @@ export class TestCluster {
     const runInput = runInputOf(setup, endpoint)
     const nodes = runInput.topology.workers.map(({ name }) => name)
     this.observer = new Observer(nodes, endpoint.simulation?.clock ?? realClock)
-    this.files = openFiles(out, runInput)
+    this.files = openFiles(out, runInput, setup.secretValues)
     const cluster = (this.cluster = new LiveCluster({
       input: runInput,
       checks,

@@ -1,6 +1,8 @@
-/** Finds out whether a user's claim reads a field that Kubernetes writes and Plimsoll does not. */
+/** Finds out whether a user's claim reads a field that Kubernetes writes and Plimsoll does not, or a stand-in. */
 import type { ApiObject } from "#model/kinds.ts"
 import { unwrittenFields } from "#model/objects/fields/unwritten.ts"
+import { secretReadText } from "#properties/framework/expectations/hidden-values.ts"
+import { watchedSecret } from "#properties/harness/engine/check/watched-secrets.ts"
 
 type Fields = Record<string, unknown>
 
@@ -33,25 +35,30 @@ const places: ReadonlyMap<string, Place> = new Map(
 
 /** It takes the place of the result of a claim that has read such a field. */
 export class UnwrittenRead {
-  readonly #field: string
+  readonly #message: string
 
-  constructor(field: string) {
-    this.#field = field
+  constructor(message: string) {
+    this.#message = message
   }
 
   get message(): string {
-    return `it reads ${this.#field}, which Kubernetes writes and Plimsoll does not`
+    return this.#message
   }
 }
 
 export class UnwrittenReads {
   /** A part that two versions of an object share stays shared. */
   readonly #copies = new WeakMap<object, unknown>()
-  /** The first unwritten field that the running claim has read. */
+  /** Says which unwritten field or stand-in the running claim has read first. */
   #read: string | undefined
 
   /** The object with a getter for each unwritten field that it lacks. The getters are not enumerable. */
   watched(object: ApiObject): ApiObject {
+    if (object.kind === "Secret") {
+      const onRead = (): void => void (this.#read ??= secretReadText(object))
+      if (!this.#copies.has(object)) this.#copies.set(object, watchedSecret(object, onRead))
+      return this.#copies.get(object) as ApiObject
+    }
     const place = places.get(object.kind)
     return place === undefined ? object : (this.#withGetters(object, place) as ApiObject)
   }
@@ -88,7 +95,8 @@ export class UnwrittenReads {
     const copy: Fields = { ...value }
     for (const [name, place] of below) if (name in copy) copy[name] = this.#withGetters(copy[name], place)
     for (const [name, field] of fields) {
-      if (!(name in copy)) Object.defineProperty(copy, name, { get: () => void (this.#read ??= field) })
+      const get = (): void => void (this.#read ??= `it reads ${field}, which Kubernetes writes and Plimsoll does not`)
+      if (!(name in copy)) Object.defineProperty(copy, name, { get })
     }
     return copy
   }

@@ -35,6 +35,24 @@ export const inputTraceOf = ({ input, ...header }: Header, lines: ReadonlyArray<
   return `${encodeHeader({ ...header, omittedEvents, input })}\n${encodeFooter(0)}\n`
 }
 
+/** Runs the input without properties, and passes each event to `take`, until that returns false. */
+export function* uncheckedRun(
+  input: RunInput,
+  take: (line: Line) => boolean,
+  options: Pick<Options, "controllers" | "parts"> = {},
+  signal?: AbortSignal
+): Sliced<void> {
+  let isOver = false
+  const listen = (line: Line): void => void (isOver ||= !take(line))
+  // A user's property may have kept the original run going.
+  const healed_ms = input.healed_ms === 0 ? 0 : healedLimit_ms(input.healed_ms) + deadline_max_ms
+  const longest = { ...input, healed_ms }
+  for (const _ of new Run(longest, { ...options, properties: [], patient: true, listen }).slices(signal)) {
+    if (isOver) break
+    yield
+  }
+}
+
 /** The first events of a run that no property checks. */
 export function* firstEvents(
   input: RunInput,
@@ -43,16 +61,7 @@ export function* firstEvents(
   signal?: AbortSignal
 ): Sliced<ReadonlyArray<string>> {
   const text: Array<string> = []
-  const listen = (line: Line): void => {
-    if (text.length < count) text.push(encodeLine(line))
-  }
-  // A user's property may have kept the original run going.
-  const healed_ms = input.healed_ms === 0 ? 0 : healedLimit_ms(input.healed_ms) + deadline_max_ms
-  const longest = { ...input, healed_ms }
-  for (const _ of new Run(longest, { ...options, properties: [], patient: true, listen }).slices(signal)) {
-    if (text.length >= count) break
-    yield
-  }
+  yield* uncheckedRun(input, (line) => text.length < count && text.push(encodeLine(line)) < count, options, signal)
   return text
 }
 

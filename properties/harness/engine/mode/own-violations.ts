@@ -16,9 +16,10 @@ export interface OwnViolation {
   readonly input: RunInput
 }
 
-/** The file is private, because an input may have the user's Secrets. */
+/** The file is private, because an input has the user's objects. */
 export const savedOwnFailure = (violation: OwnViolation, runs: number, out: OutputDirectory): OwnFailure => {
-  const { broken, input, why } = violation
+  const { broken, why } = violation
+  const input = out.storable(violation.input)
   const file = out.pathsFor(`own-failure-${broken.id}`).trace
   const about = { why: `Plimsoll's own violation of ${broken.id}` }
   const trace = writtenIfPossible(file, () => writeText(file, traceOf(makeRecorder(), input, undefined, about), true))

@@ -6,12 +6,13 @@ import { type OutputDirectory, writtenIfPossible } from "#properties/harness/eng
 import type { Report } from "#properties/harness/engine/report/report.ts"
 import { make as makeRecorder } from "#traces/recorder.ts"
 
-/** The file is private, because an input may have the user's Secrets. */
+/** The file is private, because an input has the user's objects. */
 const saved = (id: string, { input, ...wait }: PausedWait, out: OutputDirectory): PausedWait => {
   if (input === undefined) return wait
   const file = out.pathsFor(`paused-${id}`).trace
   const about = { why: `the longest wait of ${id}`, ...(input.script && { isInputOnly: true }) }
-  const trace = writtenIfPossible(file, () => writeText(file, traceOf(makeRecorder(), input, undefined, about), true))
+  const text = traceOf(makeRecorder(), out.storable(input), undefined, about)
+  const trace = writtenIfPossible(file, () => writeText(file, text, true))
   return { ...wait, trace }
 }
 

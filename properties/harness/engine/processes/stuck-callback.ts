@@ -75,6 +75,8 @@ export const enterCallback = (number: number): number => {
   return outer
 }
 
+export const isInCallback = (): boolean => state[0] !== 0
+
 export const leaveCallback = (outer: number): void => {
   state[0] = outer
 }

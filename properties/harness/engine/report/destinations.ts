@@ -21,19 +21,35 @@ export const headOf = (file: string): string => {
   }
 }
 
-const removeIfMarked = (file: string | undefined, mark: string): void => {
+const marks = {
+  page: generatorTag,
+  junit: '<testsuite name="plimsoll ',
+  sarif: '"name": "Plimsoll"',
+  markdown: "## Plimsoll: "
+}
+
+/** True if Plimsoll wrote the file in this format. */
+export const isOwnReport = (file: string, format: keyof typeof marks): boolean => {
   try {
-    if (file !== undefined && statSync(file).isFile() && headOf(file).includes(mark)) rmSync(file)
+    return statSync(file).isFile() && headOf(file).includes(marks[format])
   } catch {
-    // The file is absent or protected. Writing the new one reports the latter.
+    return false
+  }
+}
+
+const removeIfOwn = (file: string | undefined, format: keyof typeof marks): void => {
+  try {
+    if (file !== undefined && isOwnReport(file, format)) rmSync(file)
+  } catch {
+    // The file is protected. Writing the new one reports that.
   }
 }
 
 /** Removes the verdicts that Plimsoll wrote earlier, so that a command that fails or is killed leaves none behind. */
 export const removeEarlierVerdicts = ({ junit, markdown, out, sarif }: Destinations): void => {
-  removeIfMarked(join(out, "index.html"), generatorTag)
-  removeIfMarked(join(out, "index.plimsoll.html"), generatorTag)
-  removeIfMarked(junit, '<testsuite name="plimsoll ')
-  removeIfMarked(sarif, '"name": "Plimsoll"')
-  removeIfMarked(markdown, "## Plimsoll: ")
+  removeIfOwn(join(out, "index.html"), "page")
+  removeIfOwn(join(out, "index.plimsoll.html"), "page")
+  removeIfOwn(junit, "junit")
+  removeIfOwn(sarif, "sarif")
+  removeIfOwn(markdown, "markdown")
 }

@@ -1,6 +1,6 @@
 /** Exit codes, and writing files with errors that name their cause. */
 import {
-  chmodSync, closeSync, existsSync, lstatSync, mkdirSync, openSync, rmSync, statSync, writeFileSync
+  chmodSync, closeSync, existsSync, lstatSync, mkdirSync, mkdtempSync, openSync, rmSync, statSync, writeFileSync
 } from "node:fs"
 import { dirname } from "node:path"
 import { Schema } from "effect"
@@ -33,12 +33,21 @@ export const writeText = (file: string, text: string | Uint8Array, isPrivate = f
   }
 }
 
+/** Creates the directory of --out, which git then ignores. One that exists may have the user's files, so it stays. */
+export const createOutDirectory = (directory: string): void => {
+  if (mkdirSync(directory, { recursive: true }) === undefined) return
+  writeFileSync(`${directory}/.gitignore`, "# Plimsoll created this directory for its output.\n*\n", { flag: "wx" })
+}
+
+/** Creates a directory for files that the user may commit. */
+export const createDirectory = (directory: string): void => void mkdirSync(directory, { recursive: true })
+
 /** Fails before a long campaign, not after it, if the directory is not writable. */
-export const probeDirectory = (directory: string): void => {
+export const probeDirectory = (directory: string, create = createOutDirectory): void => {
   try {
-    mkdirSync(directory, { recursive: true })
-    writeFileSync(`${directory}/.plimsoll`, "")
-    rmSync(`${directory}/.plimsoll`, { force: true })
+    create(directory)
+    // A new name, because a write would follow a link that has the name.
+    rmSync(mkdtempSync(`${directory}/.plimsoll-`), { recursive: true })
   } catch (error) {
     throw new BadInput({
       message: `cannot write to ${directory}: ${describeFileError(error)}; choose another with --out DIR` })

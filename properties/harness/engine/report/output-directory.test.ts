@@ -22,7 +22,14 @@ it("moves an earlier violation aside, where its scenario still runs", async () =
   expect((await check("broken")).stdout).toMatch(/Deployment web +3\/3, stuck/)
   writeFileSync(join(out, "notes.txt"), "mine")
   expect((await check("fixed")).status).toBe(0)
-  expect(readdirSync(out)).toEqual([".plimsoll-files", "earlier", "index.html", "notes.txt", "resilience"])
+  expect(readdirSync(out)).toEqual([
+    ".gitignore",
+    ".plimsoll-files",
+    "earlier",
+    "index.html",
+    "notes.txt",
+    "resilience"
+  ])
   const moved = join(out, "earlier/1/app.rollout-finishes.scenario.yaml")
   expect((await inProcess("run", moved, "--out", out)).status).toBe(0)
 })

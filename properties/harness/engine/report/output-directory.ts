@@ -15,6 +15,8 @@ import {
 } from "#properties/harness/engine/report/written-files.ts"
 import { movedScenarioText } from "#properties/harness/engine/report/moved-scenario.ts"
 import { ReservedNames } from "#properties/harness/engine/report/reserved-names.ts"
+import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
+import { storableInput } from "#properties/harness/engine/run/input-stand-ins.ts"
 
 const scenarioExtension = ".scenario.yaml"
 const extensions = [".ndjson", ".html", ".log", ".out", scenarioExtension]
@@ -45,6 +47,8 @@ export const writtenIfPossible = (file: string, write: () => void): string | und
 
 export class OutputDirectory {
   readonly path: string
+  /** True if the user has asked for the values of Secrets in traces and scenarios. */
+  keepsSecretValues = false
   readonly #owner: string
   readonly #inputs: ReadonlySet<string>
   readonly #earlier: Map<string, WrittenFile>
@@ -61,6 +65,11 @@ export class OutputDirectory {
     this.#inputs = new Set(inputs.map((input) => resolve(input)))
     this.#reserved = new ReservedNames(path)
     this.#earlier = readWrittenFiles(path)
+  }
+
+  /** The input as a file of this directory may have it. */
+  storable(input: RunInput): RunInput {
+    return this.keepsSecretValues ? input : storableInput(input)
   }
 
   /** Moves the files of the owner's earlier runs out of the way. */

@@ -5,6 +5,7 @@ import { writeText } from "#properties/harness/engine/report/outcome.ts"
 import { describeViolation } from "#properties/harness/engine/report/violation.ts"
 import { type ShownTrace, tracePage } from "#properties/harness/engine/pages/trace-page.ts"
 import { withoutSecretValues } from "#properties/harness/engine/report/secret-values.ts"
+import { withoutContents } from "#properties/harness/engine/report/page-contents.ts"
 
 const holdsSecret = ({ lines }: ShownTrace): boolean =>
   lines.some(({ event }) => "object" in event && "resource" in event && event.resource === "secrets")
@@ -17,7 +18,7 @@ export const writeTracePage = (file: string, trace: ShownTrace, isPrivate = fals
   const { broke } = trace.header
   const header = broke?.id === undefined ? trace.header
     : { ...trace.header, broke: { ...broke, ...describeViolation({ ...broke, id: broke.id }) } }
-  const shown = withoutSecretValues({ ...trace, header })
+  const shown = withoutContents(withoutSecretValues({ ...trace, header }))
   const chain = trace.at === undefined ? chainOfTrace(shown) : []
   writeText(file, tracePage({ ...shown, chain }), isPrivate || holdsSecret(trace))
   return chain

@@ -7,7 +7,7 @@ import { indexPageOf } from "#properties/harness/engine/report/index-page.ts"
 import { jsonOf } from "#properties/harness/engine/report/json.ts"
 import { junitOf } from "#properties/harness/engine/report/junit.ts"
 import { markdownOf } from "#properties/harness/engine/report/markdown.ts"
-import { usageExitCode, writeText } from "#properties/harness/engine/report/outcome.ts"
+import { probeDirectory, usageExitCode, writeText } from "#properties/harness/engine/report/outcome.ts"
 import { writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
 import type { Concluded } from "#properties/harness/engine/report/report.ts"
 import { sarifOf } from "#properties/harness/engine/report/sarif.ts"
@@ -25,7 +25,10 @@ export interface PublishOptions extends Destinations {
 const writeIndex = (concluded: Concluded, { createsOut, out }: PublishOptions): string | undefined => {
   const { findings, isPrivate } = concluded.report
   if (!createsOut && findings.every(({ waiver }) => waiver !== undefined) && !existsSync(out)) return undefined
-  return writePage(join(out, "index.html"), (path) => writeText(path, indexPageOf(concluded, out), isPrivate))
+  return writePage(join(out, "index.html"), (path) => {
+    probeDirectory(out)
+    writeText(path, indexPageOf(concluded, out), isPrivate)
+  })
 }
 
 /** A message may quote the value of a Secret, if a user's property or controller wrote it. */

@@ -3,11 +3,12 @@
  * reservations to the directory's list of files, and the earliest one of a command that is still running wins.
  */
 import { randomUUID } from "node:crypto"
-import { appendFileSync, mkdirSync, rmSync } from "node:fs"
+import { appendFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { Option, Schema } from "effect"
 import { errorCode } from "#properties/harness/engine/files/bad-input.ts"
 import { listedLines, listName } from "#properties/harness/engine/report/written-files.ts"
+import { createOutDirectory } from "#properties/harness/engine/report/outcome.ts"
 
 /** An entry without a stem ends all reservations of its command. */
 const Entry = Schema.Struct({ command: Schema.String, pid: Schema.Int, stem: Schema.optionalKey(Schema.String) })
@@ -54,7 +55,7 @@ export class ReservedNames {
   #append(stem: string | undefined): void {
     const entry = { command: this.#command, pid: process.pid, stem }
     try {
-      mkdirSync(this.#directory, { recursive: true })
+      createOutDirectory(this.#directory)
       appendFileSync(join(this.#directory, listName), `${JSON.stringify(entry)}\n`)
       this.#hasReserved = true
     } catch {

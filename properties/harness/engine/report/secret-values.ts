@@ -2,9 +2,8 @@
 import type { Line } from "#model/events.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { hidden } from "#properties/framework/expectations/secrets.ts"
-import type { Warning } from "#properties/harness/engine/report/report.ts"
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
-import { mapChildren, replaceSecretValues, valuesWrittenId } from "#properties/harness/engine/secrets/values.ts"
+import { mapChildren, replaceSecretValues } from "#properties/harness/engine/secrets/values.ts"
 
 interface Shown {
   readonly header: object
@@ -47,9 +46,3 @@ export const withoutSecretValues = <T extends Shown>(trace: T): T => {
   })
   return { ...trace, ...knownSecrets.maskAll({ header: withoutWebhookPatches(header), lines: withoutFiles }) }
 }
-
-/** Real clients need the real values, and a replay needs what they sent. */
-export const secretWarnings = (areValuesWritten: boolean): ReadonlyArray<Warning> =>
-  areValuesWritten
-    ? [{ id: valuesWrittenId, message: "traces hold the values of the Secrets that were sent to the cluster" }]
-    : []

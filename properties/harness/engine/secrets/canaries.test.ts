@@ -65,20 +65,67 @@ describe("run", () => {
       places: status === 64 ? [] : ["s-seed-1.ndjson"]
     })
   })
-  it("keeps the values that a step reads, and says so", async () => {
-    const step = `expect: {target: secret/db, that: 'object.data.password == "${password}"'}`
-    const stdout = expect.stringContaining("traces hold the values of Secret default/db")
-    expect(await search("run", scenarioWith(step))).toMatchObject({ status: 0, stdout, places: ["s-seed-1.ndjson"] })
+  const claim = `object.data.password == "${password}"`
+  const expectations = (kind, source) =>
+    written("e.yaml", JSON.stringify({ expectations: [{ name: "a", select: { kind: "Secret" }, [kind]: source }] }))
+  const module = (check) =>
+    written(
+      `check-${++modules}.mjs`,
+      `import { always } from "plimsoll"
+      export const a = always({ id: "mine.a", says: "it makes sense", each: "secrets", check: ${check} })`
+    )
+  const withProperties = (file) => [scenarioWith("advance: 1s"), "--properties", file]
+  let modules = 0
+
+  it.each([
+    ["an expect step", () => [scenarioWith(`expect: {target: secret/db, that: '${claim}'}`)], 0],
+    ["a wait step", () => [scenarioWith(`wait: {target: secret/db, until: '${claim}'}`)], 0],
+    ["an expectation that holds", () => withProperties(expectations("eventually", claim)), 0],
+    ["an expectation that fails", () => withProperties(expectations("eventually", `!(${claim})`)), 2],
+    ["a property that holds", () => withProperties(module(`(s) => s.data.password === "${password}"`)), 0],
+    ["a property that fails", () => withProperties(module(`(s) => !Object.values(s.data).includes("${password}")`)), 1]
+  ])("%s is inconclusive if it reads a value, and is decided with --secret-values", async (_, args, status) => {
+    const stdout = expect.stringContaining("--secret-values")
+    expect(await search("run", ...args())).toMatchObject({ status: 5, stdout, places: [] })
+    expect(await search("run", ...args(), "--secret-values")).toMatchObject({ status })
+  })
+
+  it.each([
+    ["password", 0],
+    ["absent", 1]
+  ])("decides a property that reads only the keys: %s", async (key, status) => {
+    const file = module(`(s) => Object.keys(s.data).includes("${key}") && "${key}" in s.data`)
+    expect(await search("run", ...withProperties(file))).toMatchObject({ status, places: [] })
   })
 })
 
 it.each([
-  ["run held.scenario.yaml", ["held-seed-1.ndjson"]],
-  ["check -f app.yaml --jobs 1 --json", ["mine.quotes.ndjson"]],
+  ["run held.scenario.yaml --secret-values", ["held-seed-1.ndjson"]],
+  ["check -f app.yaml --jobs 1 --json --secret-values", ["mine.quotes.ndjson"]],
   ["judge written/session.ndjson.gz --json", []]
 ])("%s masks the values that a user's property quotes", async (line, places) => {
   const stdout = expect.stringContaining("(hidden)")
   expect(await search(...line.split(" "), "--properties", quoting)).toMatchObject({ status: 1, stdout, places })
+})
+
+it("check -f is inconclusive if a property reads a value", async () => {
+  const ended = await search(..."check -f app.yaml --jobs 1 --runs 0 --faults none --properties".split(" "), quoting)
+  expect(ended).toMatchObject({ status: 5, stdout: expect.stringContaining("--secret-values"), places: [] })
+})
+
+it("a page hides the values of ConfigMaps and env, unless --keep-contents is given", async () => {
+  const container = "{name: a, image: a, env: [{name: A, value: canary-env}]}"
+  const pod = `{apiVersion: v1, kind: Pod, metadata: {name: a}, spec: {containers: [${container}]}}`
+  const settings = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {a: canary-map}}"
+  const steps = [
+    `apply: {manifests: [${pod}, ${settings}]}`,
+    "patch: {target: configmap/a, patch: {data: {b: canary-merged}}}",
+    "patch: {target: configmap/a, type: json, patch: [{op: add, path: /data/c, value: canary-added}]}",
+    "advance: 20s"
+  ]
+  const scenario = scenarioWith(steps.join("\n- "))
+  expect(await search("run", scenario)).toMatchObject({ status: 0, places: ["s-seed-1.ndjson"] })
+  expect((await search("run", scenario, "--keep-contents")).places).toContain("s-seed-1.html")
 })
 
 it.each([
@@ -119,9 +166,16 @@ it("the files of a Secret's volume are left out, however short they are", () => 
   expect(lines.slice(2).map(({ event }) => event.content)).toEqual(["(value 2, left out)", "pin=42"])
 })
 
-it("replay says that it writes values, and prints none where the events differ", async () => {
+it.each(["violation", "session", "session.requests"])("replay --to writes %s with stand-ins", async (name) => {
+  const trace = join(directory, `${name}.ndjson`)
+  expect(await search("replay", `written/${name}.ndjson.gz`, "--to", trace)).toMatchObject({ status: 0 })
+  expect(hasCanary(readText(trace))).toBe(false)
+  expect((await search("replay", trace)).stdout).toContain("byte for byte")
+})
+
+it("replay prints no value where the events differ", async () => {
   const trace = join(directory, "again.ndjson")
-  expect((await search("replay", violation, "--to", trace)).stderr).toContain("holds the same values of Secrets")
+  expect(await search("replay", violation, "--to", trace, "--secret-values")).toMatchObject({ status: 0 })
   const edited = written("edited.ndjson", readText(trace).replace("canary-in-string-data", "canary-edited"))
   expect(await search("replay", edited, "--json")).toMatchObject({ status: 4, places: [] })
 })

@@ -63,6 +63,9 @@ const identifierFields: ReadonlySet<string> = new Set([
   "replay"
 ])
 
+/** Returns what takes the place of a copy of a value. */
+type Cover = (copy: string) => string
+
 export class KnownSecrets {
   readonly #byPrefix = new Map<string, Set<string>>()
   /** A value that is also the name of an object, a key or an API group is public, and messages need the name. */
@@ -111,7 +114,7 @@ export class KnownSecrets {
   }
 
   /** Outside prose, only distinctive values are masked. */
-  mask(text: string, isProse = true): string {
+  mask(text: string, isProse = true, cover: Cover = () => hidden): string {
     if (this.isEmpty) return text
     let masked = ""
     let end = 0
@@ -119,7 +122,7 @@ export class KnownSecrets {
       for (const value of this.#byPrefix.get(text.slice(start, start + length_min)) ?? []) {
         const length = this.#names.has(value) ? 0 : matchLength(text, start, value, isProse)
         if (length === 0) continue
-        if (start >= end) masked += text.slice(end, start) + hidden
+        if (start >= end) masked += text.slice(end, start) + cover(text.slice(start, start + length))
         end = Math.max(end, start + length)
       }
     }
@@ -127,7 +130,7 @@ export class KnownSecrets {
   }
 
   /** Masks every string at any depth. */
-  maskAll<T>(data: T): T {
+  maskAll<T>(data: T, cover?: Cover): T {
     if (this.isEmpty) return data
     // A trace repeats a few strings very often.
     const done = new Map<string, string>()
@@ -137,8 +140,8 @@ export class KnownSecrets {
           identifierFields.has(key) && typeof child === "string" ? child : visit(child, isProse || proseFields.has(key))
         )
       }
-      if (isProse) return this.mask(value)
-      if (!done.has(value)) done.set(value, this.mask(value, false))
+      if (isProse) return this.mask(value, true, cover)
+      if (!done.has(value)) done.set(value, this.mask(value, false, cover))
       return done.get(value)
     }
     return visit(data, false) as T

@@ -55,13 +55,15 @@ export const isSecretObject = (value: unknown): boolean =>
 
 const bodies: ReadonlySet<string> = new Set(["object", "previous", "patch"])
 
-/** Replaces the values of every Secret at any depth. */
-export const replaceSecretValues = <T>(value: T, replace: Replace): T => {
+/** Maps every Secret, and every patch of one, at any depth. */
+export const mapSecrets = <T>(value: T, map: (secret: unknown) => unknown): T => {
   if (typeof value !== "object" || value === null) return value
-  if (isSecretObject(value)) return replaceInSecret(value, replace)
+  if (isSecretObject(value)) return map(value) as T
   const { resource, target } = value as { readonly resource?: unknown; readonly target?: Fields }
   const concernsSecret = (resource ?? target?.["resource"]) === "secrets"
-  return mapChildren(value, (child, key) =>
-    concernsSecret && bodies.has(key) ? replaceInSecret(child, replace) : replaceSecretValues(child, replace)
-  )
+  return mapChildren(value, (child, key) => (concernsSecret && bodies.has(key) ? map(child) : mapSecrets(child, map)))
 }
+
+/** Replaces the values of every Secret at any depth. */
+export const replaceSecretValues = <T>(value: T, replace: Replace): T =>
+  mapSecrets(value, (secret) => replaceInSecret(secret, replace))

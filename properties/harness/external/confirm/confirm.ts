@@ -11,7 +11,7 @@ import type { Kubernetes } from "#properties/harness/external/on-kubernetes/comm
 import { differenceText, firstDifference } from "#properties/harness/external/on-kubernetes/differences.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { writeText } from "#properties/harness/engine/report/outcome.ts"
-import { writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
+import { warn, writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
 import type { Confirmation, Finding, Report } from "#properties/harness/engine/report/report.ts"
 import { Stalled } from "#properties/harness/external/virtual-time/stall.ts"
 import { make as makeRecorder } from "#traces/recorder.ts"
@@ -56,7 +56,7 @@ const seeds_max = 3
 export const kubernetesFor = ({ say, progress }: ModeContext): Promise<Kubernetes> =>
   Effect.runPromise(buildKubernetes((done, text) => progress.update(done, text), buildNotice(say)))
 
-/** Its objects may include Secrets, so only the owner can read the file. */
+/** It has the user's objects, so only the owner can read the file. */
 export const writeRealTrace = (
   path: string,
   { input, lines }: Pick<Attempt, "input" | "lines">,
@@ -106,7 +106,10 @@ const confirm = async (
     const broken = attempt.violations.find(({ id }) => id === property)
     if (broken === undefined && seeds.length < seeds_max && playable.isInternal !== true) continue
     const why = `--confirm played a violation of ${property} on ${kubernetes.label}`
-    const trace = writeRealTrace(paths.trace, attempt, broken ?? attempt.violations[0], why)
+    // The real servers' output has the values in encoded forms, which cannot get stand-ins.
+    const isStorable = context.out.storable(attempt.input) === attempt.input
+    if (!isStorable) warn(`${paths.trace} is not written, because the run has values of Secrets; see --secret-values`)
+    const trace = isStorable ? writeRealTrace(paths.trace, attempt, broken ?? attempt.violations[0], why) : undefined
     const common = { on: kubernetes.label, seeds, trace, log: attempt.log }
     if (broken !== undefined) return { outcome: "confirmed", message: broken.message, ...common }
     return { outcome: "not reproduced", message: differenceMessage(finding, playable, attempt), ...common }

@@ -72,7 +72,7 @@ it("names the place of a manifest that the API server refuses, and leaves no fil
     "spec: {type: NodePort, ports: [{port: 80, nodePort: 80}]}\n")
   expect(plimsoll("serve", "-f", file, "--profile", "api", "--out", out))
     .toMatchObject({ status: 64, stdout: "", stderr: expect.stringContaining(`${file}:16: `) })
-  expect(readdirSync(out)).toEqual([])
+  expect(readdirSync(out)).toEqual([".gitignore"])
 })
 
 it("gives a verdict after Ctrl-C during the boot", async () => {

@@ -1,4 +1,4 @@
-/** The files of a served session. They contain the Secrets that clients sent, so only their owner can read them. */
+/** The files of a served session. They contain what clients sent, so only their owner can read them. */
 import { closeSync, openSync, readSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import type { Line } from "#model/events.ts"
@@ -6,11 +6,19 @@ import type { ExternalInput, RunInput } from "#properties/harness/engine/generat
 import { describeFileError } from "#properties/harness/engine/files/bad-input.ts"
 import { requestLogHeader } from "#properties/harness/engine/mode/request-log.ts"
 import { encodeFooter, encodeHeader, encodeLine, type Header } from "#traces/format.ts"
+import { uncheckedRun } from "#properties/harness/engine/mode/input-trace.ts"
+import { InputStandIns, standInDifference, storableInput } from "#properties/harness/engine/run/input-stand-ins.ts"
 
 const chunk_bytes = 1 << 20
 const create = (file: string): number => {
   rmSync(file, { force: true })
   return openSync(file, "wx+", 0o600)
+}
+
+export interface SessionFileOptions {
+  /** Receives a sentence for each file that cannot be written, or that does not show the whole session. */
+  readonly onLoss?: (message: string) => void
+  readonly keepsSecretValues?: boolean | undefined
 }
 
 /** After the constructor, a failed write ends only that file, so that the session still reaches its verdict. */
@@ -25,9 +33,14 @@ export class SessionFiles {
   #isTraceLost = false
   #unwritten = ""
   #lines = 0
+  #last_ms = 0
+  /** Those of the request log. Undefined if the files keep the values of Secrets. */
+  readonly #standIns: InputStandIns | undefined
 
-  /** Both files start with `name`. `onLoss` receives a sentence for each file that cannot be written. */
-  constructor(directory: string, name: string, input: RunInput, onLoss: (message: string) => void = () => {}) {
+  /** Both files start with `name`. */
+  constructor(directory: string, name: string, input: RunInput, options: SessionFileOptions = {}) {
+    const { keepsSecretValues = false, onLoss = () => {} } = options
+    this.#standIns = keepsSecretValues ? undefined : new InputStandIns()
     this.requestLog = join(directory, `${name}.requests.ndjson`)
     this.#trace = join(directory, `${name}.ndjson`)
     this.#onLoss = onLoss
@@ -35,7 +48,7 @@ export class SessionFiles {
       this.#events = create(`${this.#trace}.part`)
       rmSync(`${this.#trace}.part`)
       this.#log = openSync(this.requestLog, "w", 0o600)
-      writeFileSync(this.#log, `${requestLogHeader(input)}\n`)
+      writeFileSync(this.#log, `${requestLogHeader(this.#standIns?.inSecrets(input) ?? input)}\n`)
     } catch (error) {
       this.discard()
       throw error
@@ -50,7 +63,7 @@ export class SessionFiles {
   addInput(input: ExternalInput): void {
     if (this.#log === undefined) return
     try {
-      writeFileSync(this.#log, `${JSON.stringify(input)}\n`)
+      writeFileSync(this.#log, `${JSON.stringify(this.#standIns?.inExternal(input) ?? input)}\n`)
     } catch (error) {
       this.#closeLog()
       this.#reportLoss(this.requestLog, error, "it lacks the later requests")
@@ -62,6 +75,7 @@ export class SessionFiles {
     if (this.#events === undefined) return
     this.#unwritten += `${encodeLine(line)}\n`
     this.#lines++
+    this.#last_ms = line.at_ms
   }
 
   flush(): void {
@@ -97,17 +111,46 @@ export class SessionFiles {
     const part = `${this.#trace}.part`
     const trace = create(part)
     try {
-      writeFileSync(trace, `${encodeHeader(header)}\n`)
-      const chunk = Buffer.alloc(chunk_bytes)
-      for (let offset = 0, size; (size = readSync(events, chunk, 0, chunk_bytes, offset)) > 0; offset += size) {
-        writeFileSync(trace, chunk.subarray(0, size))
-      }
-      writeFileSync(trace, `${encodeFooter(this.#lines)}\n`)
+      const input = this.#standIns === undefined ? header.input : storableInput(header.input as RunInput)
+      writeFileSync(trace, `${encodeHeader({ ...header, input })}\n`)
+      const count = input === header.input ? this.#copyEvents(events, trace) : this.#repeat(input as RunInput, trace)
+      writeFileSync(trace, `${encodeFooter(count)}\n`)
       renameSync(part, this.#trace)
     } finally {
       closeSync(trace)
       rmSync(part, { force: true })
     }
+  }
+
+  /** Returns the number of events. */
+  #copyEvents(events: number, trace: number): number {
+    const chunk = Buffer.alloc(chunk_bytes)
+    for (let offset = 0, size; (size = readSync(events, chunk, 0, chunk_bytes, offset)) > 0; offset += size) {
+      writeFileSync(trace, chunk.subarray(0, size))
+    }
+    return this.#lines
+  }
+
+  /** The session's own events have the values of Secrets, so this writes those of the input with stand-ins. */
+  #repeat(input: RunInput, trace: number): number {
+    let count = 0
+    let last_ms = 0
+    let text = ""
+    const { until_ms } = input
+    const take = (line: Line): boolean => {
+      if (until_ms === undefined ? count === this.#lines : line.at_ms > until_ms) return false
+      count++
+      last_ms = line.at_ms
+      text += `${encodeLine(line)}\n`
+      return true
+    }
+    for (const _ of uncheckedRun(input, take)) {
+      writeFileSync(trace, text)
+      text = ""
+    }
+    writeFileSync(trace, text)
+    if (count !== this.#lines || last_ms !== this.#last_ms) this.#onLoss(standInDifference(this.#trace))
+    return count
   }
 
   /** Closing the events frees their space for the request log. */

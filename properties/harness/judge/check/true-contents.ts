@@ -8,7 +8,8 @@ import { KnownSecrets } from "#properties/harness/engine/secrets/known-secrets.t
 import { mapChildren } from "#properties/harness/engine/secrets/values.ts"
 import type { Breach, Verdict } from "#properties/harness/judge/check/verdict.ts"
 import type { Sink } from "#properties/harness/judge/read/segments.ts"
-import { ContentStandIns, withLineHandler } from "#properties/harness/judge/read/stand-ins.ts"
+import { ContentStandIns } from "#properties/harness/engine/secrets/content-stand-ins.ts"
+import { withLineHandler } from "#properties/harness/judge/read/stand-ins.ts"
 
 /** The fields of a violation that may quote an object. */
 const quotingFields: ReadonlySet<string> = new Set(["message", "expected", "found", "mismatches", "obligation"])

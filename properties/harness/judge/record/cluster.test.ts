@@ -314,7 +314,10 @@ describe("a proxy", () => {
   }
   const httpProxy = async (status: number | "silent" = 200) => {
     const seen: Array<string> = []
-    const proxy = createHttp((request, response) => response.end(JSON.stringify(seen.push(`GET ${request.url}`))))
+    const proxy = createHttp((request, response) => {
+      seen.push(`GET ${request.url} ${request.headers.authorization ?? ""}`.trim())
+      response.end("{}")
+    })
     const host = await listen(proxy.on("connect", (request, socket) => {
       seen.push(`${request.url} ${request.headers["proxy-authorization"] ?? ""}`.trim())
       socket.on("error", () => {})
@@ -338,10 +341,11 @@ describe("a proxy", () => {
     expect([await get(as(user, { "proxy-url": `http://${mine.host}` }, { env })), server.client]).toEqual([200, "bob"])
     expect([mine.seen, other.seen]).toEqual([[new URL(address).host], []])
   })
-  it("in HTTP_PROXY carries plain HTTP, with a warning about the credentials", async () => {
+  it("in HTTP_PROXY carries plain HTTP, without the credentials", async () => {
     const { host, seen } = await httpProxy()
     await get(as({ token: "t" }, { server: "http://api.test/prefix/" }, { env: { http_proxy: host } }))
-    expect([seen, warnings]).toEqual([["GET http://api.test/prefix/version"], [expect.stringContaining("unencrypted")]])
+    expect(seen).toEqual(["GET http://api.test/prefix/version"])
+    expect(warnings).toEqual([expect.stringContaining("no credentials")])
   })
   it("with SOCKS5 resolves the host name itself", async () => {
     let requested = ""

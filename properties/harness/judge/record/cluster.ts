@@ -123,13 +123,17 @@ export const connect = async (selection: Selection, session: Session): Promise<C
     }
   }
   let authenticate = authenticator(context, reload, session)
-  if ((await authenticate()).headers.authorization !== undefined && url.protocol === "http:" &&
-    !isLoopback(hostOf(url))) session.warn(`${server} does not use TLS, so the credentials are sent unencrypted`)
+  // Anyone on the way could read a token that is sent without TLS.
+  const sendsCredentials = url.protocol !== "http:" || isLoopback(hostOf(url))
+  if ((await authenticate()).headers.authorization !== undefined && !sendsCredentials) {
+    session.warn(`${server} does not use TLS, so the requests have no credentials`)
+  }
 
   const common = { accept: "application/json", "user-agent": "plimsoll",
     ...(!context.cluster.flag("disable-compression") && { "accept-encoding": "gzip" }) }
   const exchange = async (path: string, signal: AbortSignal, content?: Content): Promise<Response> => {
-    const { certificate, headers, rejected } = await authenticate()
+    const { certificate, headers: ofUser, rejected } = await authenticate()
+    const headers = sendsCredentials ? ofUser : {}
     const { body, method, type } = content ?? {}
     // Node sends the body of a DELETE only with its length.
     const ofBody = body !== undefined && { "content-type": type, "content-length": Buffer.byteLength(body) }

@@ -7,7 +7,7 @@
  */
 import { createHmac, randomBytes } from "node:crypto"
 import { rewriteStrings, type Path } from "#properties/harness/judge/record/raw.ts"
-import { manifestAnnotations } from "#properties/harness/judge/read/stand-ins.ts"
+import { manifestAnnotations } from "#properties/harness/engine/secrets/content-stand-ins.ts"
 
 /** Takes the JSON text of one object, or of several separated by commas, and returns the text to record. */
 export type Redact = (resource: string, objects: string) => string

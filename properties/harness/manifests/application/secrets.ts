@@ -1,18 +1,14 @@
 /** Gives the Secrets of an application stand-ins before it runs, so that no file of the run holds their values. */
-import type { Expectation, Selection } from "#model/events/expectation.ts"
 import type { Script, ScriptObject, Step } from "#model/events/steps.ts"
-import { isSecret } from "#properties/framework/expectations/secrets.ts"
 import type { Prepared } from "#properties/harness/manifests/application/prepare.ts"
-import { isExpectationsFile, readExpectationItems } from "#properties/harness/engine/files/expectations.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
-import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
+import { KnownSecrets, knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
 import { StandIns } from "#properties/harness/engine/secrets/stand-ins.ts"
-import { isSecretObject, valuesWrittenId } from "#properties/harness/engine/secrets/values.ts"
-import type { HelmCommand, HelmRelease, HelmRequest } from "#model/events/helm.ts"
+import { isSecretObject, mapSecrets, valuesWrittenId } from "#properties/harness/engine/secrets/values.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 import { ExportedContents, mayReadContents } from "#properties/harness/manifests/application/exported-contents.ts"
-import { usesOfKeys } from "#properties/framework/expectations/hidden-values.ts"
+import { withoutQuotedValues } from "#properties/harness/engine/secrets/quoted-values.ts"
 
 interface Given extends Pick<Prepared, "application" | "warnings">, Partial<Pick<Prepared, "sources">> {
   readonly steps?: ReadonlyArray<Step>
@@ -23,44 +19,12 @@ interface Given extends Pick<Prepared, "application" | "warnings">, Partial<Pick
 
 export interface SecretOptions {
   readonly keepsValues: boolean
+  /** A real client takes part in the run, so the caller replaces the values afterwards, in the run's input. */
+  readonly needsValues?: boolean
   /** The user's files of expectations and modules of properties. */
   readonly files: ReadonlyArray<string | undefined>
   /** Two versions of an application share this, so that equal values get equal stand-ins. */
   readonly standIns?: StandIns
-}
-
-/** Something that needs the values of the Secrets with this name, or of all Secrets. */
-interface Reader {
-  readonly name?: string | undefined
-  readonly reason: string
-}
-
-const readersIn = (select: Selection, expression = "", reason: string): ReadonlyArray<Reader> => {
-  // A computed key, and JSONPath's wildcards, reach `data` without naming it.
-  const readsValues = /\b(?:data|annotations)\b|\w\[[a-z]|\.[.*]/.test(expression.replace(usesOfKeys, ""))
-  return isSecret(select) && readsValues ? [{ name: select.name, reason }] : []
-}
-
-const readersOfExpectation = ({ always, eventually, name, select }: Expectation): ReadonlyArray<Reader> =>
-  readersIn(select, always ?? eventually, `expect.${name} reads them`)
-
-const readersOfStep = (step: Step): ReadonlyArray<Reader> => {
-  if (step.type === "expect") return readersIn(step.select, step.that, "an expect step reads them")
-  return step.type === "wait" ? readersIn(step.select, step.until ?? step.for, "a wait step reads them") : []
-}
-
-/**
- * A property need not declare what it reads, and a stand-in must never change a verdict. So a module counts if it
- * names Secrets, receives the events of all objects, or imports code that is not Plimsoll's.
- */
-const mayReadSecrets = /secret|\bmake\b|["'`]object\.|\b(?:from|import|require)[\s(]*["'`](?!plimsoll|node:)/i
-
-const readersOfFile = (file: string | undefined): ReadonlyArray<Reader> => {
-  if (file === undefined) return []
-  if (isExpectationsFile(file)) {
-    return readExpectationItems(file).flatMap(({ value }) => readersOfExpectation(value as Expectation))
-  }
-  return mayReadSecrets.test(readText(file)) ? [{ reason: `the properties of ${file} may read them` }] : []
 }
 
 const contentsByStandIns = new WeakMap<StandIns, ExportedContents>()
@@ -85,65 +49,49 @@ const contentsHider = (
   return (object) => (isExported(object) ? replace(object) : object)
 }
 
-/** Adds a warning for each Secret that keeps its values. Throws BadInput. */
+/** With `keepsValues`, it adds a warning for each Secret. Throws BadInput. */
 export const withStandIns = <T extends Given>(
   given: T,
-  { files, keepsValues, standIns = new StandIns() }: SecretOptions
+  { files, keepsValues, needsValues = false, standIns = new StandIns() }: SecretOptions
 ): T => {
   const { application, checks, manifests, steps } = given
-  const readers: ReadonlyArray<Reader> = [
-    ...(keepsValues ? [{ reason: "--secret-values was given" }] : []),
-    ...(checks?.expectations ?? []).flatMap(({ expectation }) => readersOfExpectation(expectation)),
-    ...(steps ?? []).flatMap(readersOfStep),
-    ...files.flatMap(readersOfFile)
-  ]
-  const withoutContents = contentsHider(given, { files, keepsValues, standIns })
-  const reasonsBySubject = new Map<string, string>()
-
-  const replaced = <Body>(body: Body, { name, namespace }: ScriptObject["metadata"]): Body => {
-    const reader = readers.find((candidate) => (candidate.name ?? name) === name)
-    if (reader === undefined) return standIns.applyTo(body)
-    knownSecrets.add({ resource: "secrets", object: body })
-    if (namespace !== undefined) reasonsBySubject.set(`Secret ${namespace}/${name}`, reader.reason)
-    return body
+  const withoutContents = contentsHider(given, { files, keepsValues, needsValues, standIns })
+  const replacedValues = new KnownSecrets()
+  const subjects = new Set<string>()
+  const replaced = (secret: unknown): unknown => {
+    const stays = keepsValues || needsValues
+    const known = stays ? knownSecrets : replacedValues
+    known.add({ resource: "secrets", object: secret })
+    if (!stays) return standIns.applyTo(secret)
+    const { name, namespace } = Object(Object(secret).metadata)
+    if (keepsValues && namespace !== undefined) subjects.add(`Secret ${namespace}/${name}`)
+    return secret
   }
   const inObject = <Item extends ScriptObject>(object: Item): Item => {
     knownSecrets.addNamesOf(object)
-    return isSecretObject(object) ? replaced(object, object.metadata) : withoutContents(object)
+    return isSecretObject(object) ? object : withoutContents(object)
   }
-  const inRequest = (request: HelmRequest): HelmRequest => {
-    const { name, write } = request
-    const key = write.verb === "patch" ? "patch" : "object"
-    if (write.resource !== "secrets" || write.verb === "delete") return request
-    return { ...request, write: { ...write, [key]: replaced(write[key], { name, namespace: write.namespace }) } }
-  }
-  const inCommand = (command: HelmCommand): HelmCommand => ({ ...command, requests: command.requests.map(inRequest) })
-  const inRelease = ({ install, reapply, rollback }: HelmRelease): HelmRelease => ({
-    install: inCommand(install),
-    ...(reapply && { reapply: inCommand(reapply) }),
-    ...(rollback && { rollback: inCommand(rollback) })
+  const inStep = (step: Step): Step =>
+    step.type === "apply" && step.objects !== undefined ? { ...step, objects: step.objects.map(inObject) } : step
+  const inManifest = (manifest: Manifest): Manifest => ({
+    ...manifest,
+    object: mapSecrets(inObject(manifest.object), replaced)
   })
-  const inStep = (step: Step): Step => {
-    if (step.type === "apply" && step.objects !== undefined) {
-      return { ...step, objects: step.objects.map(inObject), ...(step.helm && { helm: inCommand(step.helm) }) }
-    }
-    if (step.type !== "patch" || step.target.resource !== "secrets") return step
-    return { ...step, patch: replaced(step.patch, step.target) }
-  }
 
   const changed = {
     application: {
       ...application,
-      objects: application.objects.map(inObject),
-      ...(application.helm && { helm: inRelease(application.helm) })
+      objects: mapSecrets(application.objects.map(inObject), replaced),
+      ...(application.helm && { helm: mapSecrets(application.helm, replaced) })
     },
-    ...(steps && { steps: steps.map(inStep) }),
-    ...(manifests && { manifests: manifests.map((manifest) => ({ ...manifest, object: inObject(manifest.object) })) })
+    ...(steps && { steps: withoutQuotedValues(mapSecrets(steps.map(inStep), replaced), replacedValues) }),
+    ...(checks && { checks: withoutQuotedValues(checks, replacedValues) }),
+    ...(manifests && { manifests: manifests.map(inManifest) })
   }
-  const warnings = [...reasonsBySubject].map(([subject, reason]) => ({
+  const warnings = [...subjects].map((subject) => ({
     id: valuesWrittenId,
     subject,
-    message: `traces hold the values of ${subject}, because ${reason}`
+    message: `traces hold the values of ${subject}, because --secret-values was given`
   }))
   return { ...given, ...changed, warnings: [...given.warnings, ...warnings] }
 }

@@ -2,6 +2,7 @@
 import { defaulted, integer, text, toggle, type ValuesOf } from "#properties/harness/engine/mode/mode.ts"
 import {
   allProperties,
+  keepContents,
   kubernetes,
   secretValues,
   selectionFlags
@@ -17,6 +18,7 @@ export const scenarioFlags = {
   selfCheck: toggle("With --on-kubernetes, play each run twice, and compare the events byte for byte"),
   ...selectionFlags,
   allProperties,
-  secretValues
+  secretValues,
+  keepContents
 }
 export type ScenarioFlags = ValuesOf<typeof scenarioFlags>

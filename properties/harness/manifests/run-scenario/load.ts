@@ -14,8 +14,13 @@ import { loadSnapshot } from "#properties/harness/manifests/snapshot.ts"
 import { preparedSnapshot } from "#properties/harness/manifests/snapshot/prepared.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 
+interface LoadOptions extends Additions {
+  /** True if the Secrets of a snapshot keep their values. */
+  readonly secretValues?: boolean | undefined
+}
+
 /** The texts of everything in a scenario that may read the values of an object. */
-const checksAt = (at: Located, directory: string, additions: Additions): ReadonlyArray<string> => {
+const checksAt = (at: Located, directory: string, additions: LoadOptions): ReadonlyArray<string> => {
   const own = childOf(at, "properties")
   const files = [own.value === undefined ? undefined : pathAt(own, directory), additions.properties]
   const steps = itemsOf(childOf(at, "steps")).flatMap((step) => [childOf(step, "expect"), childOf(step, "wait")])
@@ -26,21 +31,22 @@ const checksAt = (at: Located, directory: string, additions: Additions): Readonl
 }
 
 /** The manifests of a scenario may be a snapshot, as those of `check -f` may. */
-const snapshotAt = async (at: Located, directory: string, additions: Additions): Promise<Additions["snapshot"]> => {
+const snapshotAt = async (at: Located, directory: string, additions: LoadOptions): Promise<Additions["snapshot"]> => {
   const { cluster, covers, from, gitops, helm, kubernetes, namespace } = decodeAt(ScenarioFile, at)
   const items = itemsOf(childOf(at, "manifests"))
   if ((from ?? gitops ?? helm) !== undefined || items.some(({ value }) => typeof value !== "string")) return undefined
   const nodes = typeof cluster === "string" ? pathAt(childOf(at, "cluster"), directory) : cluster
   const paths = items.map((item) => pathAt(item, directory))
   const checks = checksAt(at, directory, additions)
-  const snapshot = await loadSnapshot(paths, { checks, cluster: nodes, covers, kubernetes, namespace })
+  const { secretValues } = additions
+  const snapshot = await loadSnapshot(paths, { checks, cluster: nodes, covers, kubernetes, namespace, secretValues })
   return snapshot && preparedSnapshot(snapshot)
 }
 
 const loaded = async (
   at: Located,
   directory: string,
-  additions: Additions,
+  additions: LoadOptions,
   scratch: () => string
 ): Promise<Scenario> => {
   const random = new RandomValues()
@@ -66,5 +72,5 @@ const loaded = async (
 }
 
 /** Paths in the scenario are relative to `directory`. Rejects with BadInput. */
-export const loadScenario = (at: Located, directory: string, additions: Additions): Promise<Scenario> =>
+export const loadScenario = (at: Located, directory: string, additions: LoadOptions): Promise<Scenario> =>
   withTemporaryDirectory("charts", (scratch) => loaded(at, directory, additions, scratch))

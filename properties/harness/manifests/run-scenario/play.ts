@@ -34,6 +34,7 @@ import { withKubectlRecorded } from "#properties/harness/manifests/kubectl/recor
 import { writeReproduction } from "#properties/harness/manifests/reproduction.ts"
 import { HeldTrace } from "#properties/harness/manifests/run-scenario/held-trace.ts"
 import { type Paged, writePageBeside } from "#properties/harness/engine/report/write-pages.ts"
+import { withRecordedStandIns } from "#properties/harness/engine/run/input-stand-ins.ts"
 
 export interface PlayOptions {
   readonly seed?: number | undefined
@@ -210,12 +211,15 @@ export const playScenario = async (scenario: Scenario, options: PlayOptions): Pr
   const played = (): Played =>
     ({ seed: first, steps: lastSteps, clientNotes, outcomes, properties, requested, only,
       ownFailures: savedOwnFailures(own, out), wall_ms: performance.now() - began_ms })
+  const withoutValues = (input: RunInput): RunInput =>
+    scenario.invocations.size === 0 || out.keepsSecretValues ? input : withRecordedStandIns(input)
   for (let seed = first; outcomes.length < seeds; seed++) {
     progress?.(outcomes.length / seeds, `seed ${seed}`)
     const planned = withSimpleControlPlane(runInputFor(application, steps, seed, checks), checked.choice)
     const onKubernetes = await options.playOnKubernetes?.(planned, scriptChecks(planned.script!, checked.choice))
-    const { input: given, undecided } = onKubernetes !== undefined ? { input: onKubernetes }
+    const { input: recorded, undecided } = onKubernetes !== undefined ? { input: onKubernetes }
       : await withKubectlRecorded(planned, scenario, { notes: clientNotes, signal })
+    const given = withoutValues(recorded)
     if (undecided !== undefined) {
       const { outcome } = await attempted(given, checked.choice, AbortSignal.abort())
       outcomes.push({ ...outcome, violations: [], undecided: [undecided] })

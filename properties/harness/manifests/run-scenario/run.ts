@@ -34,7 +34,8 @@ export const runScenario = async (flags: ScenarioFlags, context: ModeContext): P
     ? { ...document, value: { ...document.value, ...fieldsIn(flags) } }
     : document
   const written = await loadScenario(stated, dirname(flags.file!), flags)
-  const scenario = withStandIns(written, { keepsValues: flags.secretValues, files: written.modules })
+  const needsValues = written.invocations.size > 0 && !flags.onKubernetes
+  const scenario = withStandIns(written, { keepsValues: flags.secretValues, needsValues, files: written.modules })
   const real = flags.onKubernetes
     ? new RealRuns(scenario.file, await kubernetesFor(context), flags.selfCheck, context)
     : undefined

@@ -1,6 +1,6 @@
 /** Replaces the values of Secrets, ConfigMaps and `env` by numbered stand-ins. Equal values get equal ones. */
 import { Predicate } from "effect"
-import { manifestAnnotations } from "#properties/harness/judge/read/stand-ins.ts"
+import { manifestAnnotations } from "#properties/harness/engine/secrets/content-stand-ins.ts"
 import { readsData, readsEnv } from "#properties/framework/expectations/hidden-values.ts"
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
 
@@ -12,13 +12,12 @@ export type Contents = "ConfigMap" | "Secret" | "env"
 /** A module that imports more than Plimsoll may read the values in code that is not searched. */
 const importsOwnCode = /\b(?:from|import|require)[\s(]*["'`]\./
 
-/** The contents that these expectations or modules may read. A stand-in must never change their verdict. */
+/** The ConfigMaps and `env` that these expectations or modules may read. A stand-in must never change their verdict. */
 export const contentsReadBy = (sources: ReadonlyArray<string>): ReadonlyArray<Contents> => {
   const text = sources.join("\n")
   const isOpen = importsOwnCode.test(text)
   const candidates: ReadonlyArray<Contents | false> = [
     (isOpen || (/configmap/i.test(text) && readsData(text))) && "ConfigMap",
-    /secret/i.test(text) && readsData(text) && "Secret",
     (isOpen || readsEnv(text)) && "env"
   ]
   return candidates.filter((contents) => contents !== false)

@@ -17,6 +17,7 @@ import { loadChoice } from "#properties/harness/engine/mode/user-properties.ts"
 import { conclude } from "#properties/harness/engine/report/conclude.ts"
 import { textOf } from "#properties/harness/engine/report/text.ts"
 import type { Options } from "#properties/harness/engine/run.ts"
+import { keepContentsInPages } from "#properties/harness/engine/report/page-contents.ts"
 
 const honoured = ["authorization-mode", "bind-address", "cert-dir", "client-ca-file", "disable-admission-plugins",
   "secure-port", "service-cluster-ip-range"]
@@ -61,6 +62,7 @@ const serve = (
       certificate: readText(join(directory, "apiserver.crt")),
       ...authority === undefined ? {} : { clientAuthority: readText(authority) } },
     faults: parseServedFaults(given.faults, { hasCommand: false, hasNodes: given.profile === "cluster" }),
+    secretValues: given.secretValues,
     properties: given.properties, checks, out, signal, endsWithParent: true, say: console.log, onReady: () => {}
   })
   return Effect.runPromise(Effect.scoped(Effect.flatMap(stopSignal, (signal) => Effect.promise(() => session(signal)))))
@@ -68,6 +70,7 @@ const serve = (
 
 /** Resolves to 0 whatever the verdict, as kube-apiserver exits after SIGTERM. */
 export const actAsApiServer = async (given: EnvtestFlags, out: string): Promise<number> => {
+  keepContentsInPages(given.keepContents)
   const reports = given.asApiServer!
   const flags = flagsIn(given.command)
   const ignoredFlags = [...flags.keys()].filter((name) => !honoured.includes(name) && !usual.test(name))

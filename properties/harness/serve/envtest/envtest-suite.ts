@@ -9,6 +9,8 @@ import { temporaryDirectory, temporaryFile } from "#properties/harness/engine/pr
 import { BadInput, describeFileError } from "#properties/harness/engine/files/bad-input.ts"
 import { writeAssets } from "#properties/harness/serve/envtest/envtest-assets.ts"
 import type { Report } from "#properties/harness/external/server/verdict.ts"
+import { withPrivateHome } from "#properties/harness/external/private-home.ts"
+import type { PrivateNetwork } from "#properties/harness/external/private-network.ts"
 
 export interface SuiteOptions {
   readonly command: ReadonlyArray<string>
@@ -16,6 +18,8 @@ export interface SuiteOptions {
   readonly flags: ReadonlyArray<string>
   /** Sends the suite's standard output to the standard error. */
   readonly keepsStdoutFree: boolean
+  /** The suite and its API servers run in this network. Default: the host's. */
+  readonly network?: PrivateNetwork | undefined
   readonly signal: AbortSignal
 }
 
@@ -63,25 +67,27 @@ const lastReport = (file: string, pid: number, signal: AbortSignal): Effect.Effe
 /** The suite's descendants and its temporary files end with the effect. */
 export const runEnvtestSuite = (options: SuiteOptions): Effect.Effect<SuiteResult, BadInput> =>
   Effect.gen(function* () {
-    const { command, flags, keepsStdoutFree, signal } = options
+    const { command, flags, keepsStdoutFree, network, signal } = options
     // The path is new each time, so `go test` uses no cached result.
     const assets = yield* temporaryDirectory("envtest")
     yield* Effect.try({
       try: () => writeAssets(assets, flags, assets),
       catch: (error) => new BadInput({ message: `cannot write to ${assets}: ${describeFileError(error)}` })
     })
+    // A test may add a cluster of its own to this file.
+    const kubeconfig = yield* temporaryFile("kubeconfig", "")
     const suite = yield* childProcess({
       command,
+      launcher: network?.launcher,
       stdio: ["inherit", keepsStdoutFree ? 2 : "inherit", "inherit"],
       isGroup: true,
-      // A test may add a cluster of its own to this file.
-      kubeconfig: yield* temporaryFile("kubeconfig", ""),
-      variables: {
+      kubeconfig,
+      variables: withPrivateHome(kubeconfig, {
         USE_EXISTING_CLUSTER: "false",
         KUBEBUILDER_ASSETS: assets,
         TEST_ASSET_ETCD: join(assets, "etcd"),
         TEST_ASSET_KUBE_APISERVER: join(assets, "kube-apiserver")
-      }
+      })
     })
     const status = yield* exitOrStop(suite, signal, stoppedSuite_max_ms)
     const names = readdirSync(assets).filter((name) => /^\d+\.json$/.test(name))

@@ -2,11 +2,13 @@
 import { defaulted, text, toggle, type ValuesOf } from "#properties/harness/engine/mode/mode.ts"
 import { profile, sessionFlags } from "#properties/harness/serve/flags.ts"
 import { command } from "#properties/harness/engine/mode/shared-flags.ts"
+import { isolationFlags } from "#properties/harness/external/program-flags.ts"
 
 export const envtestFlags = {
   command: command("the command that runs the suite, such as go test ./..."),
   profile: defaulted(profile, "api"),
   ...sessionFlags,
+  ...isolationFlags,
   printPath: toggle("Write a directory for KUBEBUILDER_ASSETS into --out, and print its path"),
   asApiServer: text(
     "For the generated kube-apiserver: serve with the flags after --, and write the verdict into this directory"

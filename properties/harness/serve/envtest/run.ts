@@ -13,12 +13,16 @@ import type { Report } from "#properties/harness/engine/report/report.ts"
 import { writeAssets } from "#properties/harness/serve/envtest/envtest-assets.ts"
 import { runEnvtestSuite } from "#properties/harness/serve/envtest/envtest-suite.ts"
 import { parseServedFaults } from "#properties/harness/serve/fault-flags.ts"
+import { programNetwork } from "#properties/harness/external/private-network.ts"
 
 /** The flags of the API servers that the suite starts. */
-const serverFlags = ({ faults, profile, properties, seed }: EnvtestFlags, out: string): ReadonlyArray<string> => {
+const serverFlags = (given: EnvtestFlags, out: string): ReadonlyArray<string> => {
+  const { faults, keepContents, profile, properties, secretValues, seed } = given
   const flags = [`--profile=${profile}`, `--seed=${seed}`, `--out=${resolve(out)}`]
   if (faults !== undefined) flags.push(`--faults=${faults}`)
   if (properties !== undefined) flags.push(`--properties=${resolve(properties)}`)
+  if (secretValues) flags.push("--secret-values")
+  if (keepContents) flags.push("--keep-contents")
   return flags
 }
 
@@ -45,8 +49,9 @@ export const writeLastingAssets = async (flags: EnvtestFlags, out: string): Prom
 
 export const runSuite = async (flags: EnvtestFlags, { isJson, out, signal }: ModeContext): Promise<Report> => {
   const selection = await validatedSelection(flags, out.path)
+  const network = await programNetwork(flags)
   const suite = { command: flags.command, flags: serverFlags(flags, out.path), keepsStdoutFree: isJson, signal }
-  const { exitCode, reports } = await Effect.runPromise(runEnvtestSuite(suite))
+  const { exitCode, reports } = await Effect.runPromise(runEnvtestSuite({ ...suite, network }))
   const report = suiteReport(exitCode, reports, selection)
   return signal.aborted ? { ...report, undecided: ["the suite was interrupted", ...report.undecided] } : report
 }

@@ -20,6 +20,7 @@ export interface ReplayFlags {
   readonly file: string
   readonly to: string | undefined
   readonly json: boolean
+  readonly secretValues?: boolean
   readonly choice?: Choice
   /** The module of --file, and the TypeScript controllers that it exports. */
   readonly module?: string | undefined

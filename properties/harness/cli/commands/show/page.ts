@@ -4,6 +4,7 @@ import { BadInput } from "#properties/harness/engine/report/outcome.ts"
 import { writeTracePage } from "#properties/harness/engine/report/pages.ts"
 import { row } from "#properties/harness/engine/report/terminal.ts"
 import type { ShownTrace } from "#properties/harness/engine/pages/trace-page.ts"
+import { keepContentsInPages } from "#properties/harness/engine/report/page-contents.ts"
 
 const statusOf = (file: string) => {
   try {
@@ -14,12 +15,17 @@ const statusOf = (file: string) => {
 }
 
 /** The page is private if the trace's file is. Returns the exit code. */
-export const showPage = (trace: ShownTrace & { readonly file: string }, page: string, json: boolean): number => {
+export const showPage = (
+  trace: ShownTrace & { readonly file: string },
+  page: string,
+  { json, keepContents = false }: { readonly json: boolean; readonly keepContents?: boolean }
+): number => {
   const [source, target] = [trace.file === "-" ? undefined : statusOf(trace.file), statusOf(page)]
   if (source !== undefined && source.ino === target?.ino && source.dev === target.dev) {
     throw new BadInput({ message: `--html ${page} is the trace itself; name another file for the page` })
   }
   const isPrivate = source !== undefined && (source.mode & 0o077) === 0
+  keepContentsInPages(keepContents)
   writeTracePage(page, { ...trace, file: trace.file === "-" ? undefined : trace.file }, isPrivate)
   console.log(json ? JSON.stringify({ page }) : row("Page", page))
   return 0

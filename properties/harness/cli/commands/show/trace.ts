@@ -32,6 +32,7 @@ export interface ShowFlags {
   readonly command?: ReadonlyArray<string>
   readonly covers?: ReadonlyArray<string>
   readonly keepContents?: boolean
+  readonly secretValues?: boolean
   readonly serve?: boolean
   readonly view?: string | undefined
   readonly chart: string | undefined
@@ -98,14 +99,14 @@ export const show = async (flags: ShowFlags): Promise<number> => {
     throw new BadInput({ message: "--html takes no --chart or --last: the page has filters of its own" })
   }
   const stored = await readShown(file, flags.covers, flags.keepContents)
-  if (flags.scenario !== undefined) return saveScenario(stored, flags.scenario, json)
+  if (flags.scenario !== undefined) return saveScenario(stored, flags.scenario, flags)
   const moment = flags.at === undefined ? defaultMoment(stored) : momentOf(flags.at, stored)
   if (flags.serve || command.length > 0) {
     const { showCluster } = await import("#properties/harness/cli/commands/show/cluster.ts")
     return showCluster(stored, moment, { command, json, view }, stored.notes ?? [])
   }
   const at = flags.at === undefined || flags.at === "violation" ? undefined : moment.seq
-  if (html !== undefined) return showPage({ ...stored, file, at }, html, json)
+  if (html !== undefined) return showPage({ ...stored, file, at }, html, flags)
   const trace = withoutSecretValues(stored)
   const { header } = trace
   if (flags.format !== undefined) return showAs(trace, { ...flags, at })

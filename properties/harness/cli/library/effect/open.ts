@@ -32,6 +32,8 @@ export interface LayerOptions extends Omit<typeof Settings.Type, Replaced | (typ
   readonly out?: string | URL
   /** Also write the trace of the run to this file, whether the test passes or fails. */
   readonly trace?: string | URL
+  /** Keep the values of Secrets in traces, instead of stand-ins. */
+  readonly secretValues?: boolean
 }
 
 const caller = "Cluster.layer()"
@@ -41,7 +43,8 @@ const optionTypes: Readonly<Record<string, option.OptionType>> = {
   later: option.anything,
   properties: option.either(option.propertyList, option.path),
   out: option.path,
-  trace: option.path
+  trace: option.path,
+  secretValues: option.boolean
 }
 
 /** Runs a validation of `options.ts`. Throws BadInput, which is an expected failure of an Effect. */
@@ -58,7 +61,7 @@ const pathOf = (given: string | URL): string => (given instanceof URL ? fileURLT
 /** Rejects with BadInput. */
 export const openSession = async (options: LayerOptions): Promise<Session> => {
   asBadInput(() => option.validateOptions(caller, options, optionTypes))
-  const { later, out = "plimsoll-out", properties, trace, ...given } = options
+  const { later, out = "plimsoll-out", properties, secretValues = false, trace, ...given } = options
   const own = Array.isArray(properties) ? properties : undefined
   const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name: given.namespace ?? "default" } }
   const value = plainData({
@@ -80,6 +83,6 @@ export const openSession = async (options: LayerOptions): Promise<Session> => {
   const ownChecked = own?.map((property, index) => validated(property, `${caller}: properties[${index}]`))
   const checks = await checksOf(scenario, { deadlines_ms: [] }, ownChecked)
   // The caller may read any Secret.
-  const withValues = withStandIns(scenario, { keepsValues: true, files: modules })
-  return new Session(withValues, checks, { out: pathOf(out), trace: trace && pathOf(trace) })
+  const withValues = withStandIns(scenario, { keepsValues: false, needsValues: true, files: modules })
+  return new Session(withValues, checks, { out: pathOf(out), trace: trace && pathOf(trace), secretValues })
 }

@@ -10,7 +10,7 @@ import type { ScriptObject, Step, StepOf } from "#model/events/steps.ts"
 import { type ScenarioResult, scenarioResult } from "#properties/harness/cli/library/scenario-test.ts"
 import { badInputAt, childOf, type Located } from "#properties/harness/engine/files/documents.ts"
 import type { RunInput, Topology } from "#properties/harness/engine/generators/run-input.ts"
-import type { Sliced } from "#properties/harness/engine/processes/slices.ts"
+import { runBlocking, type Sliced } from "#properties/harness/engine/processes/slices.ts"
 import { OutputDirectory, writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
 import { Inconclusive } from "#properties/harness/cli/library/verdict-errors.ts"
 import type { Run } from "#properties/harness/engine/run.ts"
@@ -32,12 +32,15 @@ import { checkLimits } from "#properties/harness/manifests/scenario/limits.ts"
 import type { Scope } from "#properties/harness/manifests/scenario/names.ts"
 import { decodeStep, stepOf } from "#properties/harness/manifests/scenario/read-steps.ts"
 import { writeTrace } from "#properties/harness/manifests/worker.ts"
+import { uncheckedRun } from "#properties/harness/engine/mode/input-trace.ts"
+import { storableInput } from "#properties/harness/engine/run/input-stand-ins.ts"
 
 export interface Files {
   /** The directory for the trace of a violation. */
   readonly out: string
   /** The path of a trace that is written whatever the verdict is. */
   readonly trace: string | undefined
+  readonly secretValues: boolean
 }
 
 /** What the trace of a finished run needs. */
@@ -172,10 +175,11 @@ export class Session {
   /** The trace of the finished run, for a test that has failed by itself. It is written if there is none yet. */
   traceOfFailure(): string | undefined {
     if (this.#finished === undefined || this.#finished.trace !== undefined) return this.#finished?.trace
-    const { input, why } = this.#finished
+    const { why } = this.#finished
+    const { input, lines } = this.#storable(this.#finished.input)
     const out = new OutputDirectory(this.#files.out, "plimsoll/effect")
     const path = out.pathsFor(`${this.#nameOfFiles("")}-seed-${this.seed}`).trace
-    const trace = writtenIfPossible(path, () => writeTrace(path, { why }, input, this.lines, undefined))
+    const trace = writtenIfPossible(path, () => writeTrace(path, { why }, input, lines, undefined))
     out.close()
     return trace
   }
@@ -254,6 +258,15 @@ export class Session {
       .slice(0, 8)}`
   }
 
+  /** The run as a file may have it. The test has read the values of Secrets, so only the file gets stand-ins. */
+  #storable(given: RunInput): { readonly input: RunInput; readonly lines: ReadonlyArray<Line> } {
+    const input = this.#files.secretValues ? given : storableInput(given)
+    if (input === given) return { input, lines: this.lines }
+    const lines: Array<Line> = []
+    runBlocking(uncheckedRun(input, (line) => lines.push(line) < this.lines.length))
+    return { input, lines }
+  }
+
   #conclude(ofTrial: Outcome): ScenarioResult {
     const { lines } = this
     const scenario = this.#scenario
@@ -264,13 +277,16 @@ export class Session {
     const broken = outcome.violations[0]?.broken
     // The caller's properties may have kept the run going, and a replay lacks them.
     const pinned = broken === undefined ? { ...this.#input, until_ms: outcome.virtual_ms } : this.#input
-    if (this.#files.trace !== undefined) writeTrace(this.#files.trace, { why }, pinned, lines, broken)
+    if (this.#files.trace !== undefined) {
+      const stored = this.#storable(pinned)
+      writeTrace(this.#files.trace, { why }, stored.input, stored.lines, broken && knownSecrets.maskAll(broken))
+    }
     this.#finished = { why, input: pinned, trace: this.#files.trace }
     if (broken === undefined) return scenarioResult(played, scenario)
     const out = new OutputDirectory(this.#files.out, "plimsoll/effect")
     const saved = savedViolation(
       { ...scenario, file: this.#nameOfFiles(broken.id) },
-      { input: this.#input, outcome, lines, why },
+      { ...this.#storable(this.#input), outcome: knownSecrets.maskAll(outcome), why },
       out
     )
     this.#finished = { ...this.#finished, trace: saved.trace }

@@ -9,7 +9,9 @@ import { join } from "node:path"
 import { Schema } from "effect"
 import type { Replaced } from "#model/events/replaceable.ts"
 import type { KeptInput } from "#properties/harness/engine/campaign/kept-inputs.ts"
-import { BadInput, probeDirectory, readText, writeText } from "#properties/harness/engine/report/outcome.ts"
+import {
+  BadInput, createDirectory, probeDirectory, readText, writeText
+} from "#properties/harness/engine/report/outcome.ts"
 import type { Plan } from "#properties/harness/engine/campaign/mode/workers.ts"
 import { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { describeFileError } from "#properties/harness/engine/files/bad-input.ts"
@@ -75,7 +77,7 @@ export const loadCorpus = (
 
 /** Creates the directory if it is missing, and chooses the generation that a campaign writes. */
 export const openCorpus = (directory: string): Corpus => {
-  probeDirectory(directory)
+  probeDirectory(directory, createDirectory)
   return { directory, generation: 1 + filesIn(directory).reduce((last, file) => Math.max(last, generationOf(file)), 0) }
 }
 

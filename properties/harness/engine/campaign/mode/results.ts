@@ -3,10 +3,10 @@
  * per run, coverage and premise counts from time to time, and an end. A line is written as soon as its run is over,
  * so a killed worker loses no finished run. Each worker writes one file; read together, the files are the campaign.
  */
-import { closeSync, existsSync, mkdirSync, openSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs"
+import { closeSync, existsSync, openSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { type RunsByTarget, TargetCounts } from "#properties/harness/engine/campaign/target-counts.ts"
-import { BadInput, readText, version } from "#properties/harness/engine/report/outcome.ts"
+import { BadInput, createOutDirectory, readText, version } from "#properties/harness/engine/report/outcome.ts"
 import type { Plan, Worker } from "#properties/harness/engine/campaign/mode/workers.ts"
 import { describeFileError } from "#properties/harness/engine/files/bad-input.ts"
 import { findFiles } from "#properties/harness/engine/files/paths.ts"
@@ -60,7 +60,7 @@ export class Writer {
     onUnwritten: OnUnwritten
   ) {
     this.#onUnwritten = onUnwritten
-    mkdirSync(directory, { recursive: true })
+    createOutDirectory(directory)
     this.#path = join(directory, nameOf(header))
     this.#file = openSync(this.#path, "w")
     this.#numbers = new Map(header.sometimes.map((id, i) => [id, i]))

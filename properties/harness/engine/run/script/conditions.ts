@@ -5,9 +5,10 @@ import type { Selection } from "#model/events/expectation.ts"
 import type { Step, StepOf } from "#model/events/steps.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { CostExceeded } from "#model/objects/cel/cost.ts"
+import { hiddenValueTest } from "#properties/framework/expectations/hidden-values.ts"
 import { Matches } from "#properties/framework/expectations/matches.ts"
 import { isSelected, selectionText } from "#properties/framework/expectations/selection.ts"
-import { claimsAbsence, type Test, testOf } from "#properties/framework/expectations/step-conditions.ts"
+import { claimsAbsence, sourceOf, type Test, testOf } from "#properties/framework/expectations/step-conditions.ts"
 import { UnwrittenRead, UnwrittenReads } from "#properties/harness/engine/check/unwritten-reads.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { type Ending, until } from "#properties/harness/engine/run/script/stage.ts"
@@ -91,8 +92,11 @@ export class Conditions {
     })
   }
 
-  #evaluate({ select }: Claim, test: Test): Result {
+  #evaluate(step: Claim, test: Test): Result {
+    const { select } = step
     const selected = [...this.#objects.get(select.kind)!.values()].filter((object) => isSelected(select, object))
+    const whyHidden = select.kind === "Secret" && selected.map(hiddenValueTest(sourceOf(step) ?? "")).find(Boolean)
+    if (whyHidden) return new UnwrittenRead(whyHidden)
     try {
       return this.#reads.resultOf(() => test(selected.map((object) => this.#reads.watched(object))))
     } catch (error) {
