@@ -38,8 +38,10 @@ const reportsOfState: ReadonlyArray<RegExp> = [
 ]
 
 /** kubectl prints a refusal's message, or only its causes. It expects some refusals, and does not print those. */
-const isReported = ({ details, message }: Status, output: string): boolean =>
-  [message, ...(details?.causes ?? []).map((cause) => cause.message)].some((text) => text && output.includes(text))
+const reportedTexts = (refusals: ReadonlyArray<Status>, output: string): ReadonlyArray<string> =>
+  refusals
+    .flatMap(({ details, message }) => [message, ...(details?.causes ?? []).map((cause) => cause.message)])
+    .flatMap((text) => (text && output.includes(text) ? text : []))
 
 /** A type that the scenario never defines is misspelt. A missing API version is the cluster's answer. */
 const lacksType = (output: string, { customNames }: Responses): boolean => {
@@ -57,9 +59,10 @@ export type Cause = "cluster" | "command" | "signal"
 /** For a command that has not exited with 0. kubectl reports each of its errors with code 1. */
 export const causeOf = (exitCode: number | null, output: string, responses: Responses): Cause => {
   if (exitCode !== 1) return "signal"
-  if (badFile.test(output)) return "command"
-  if (responses.refusals.some((refusal) => isReported(refusal, output)) || lacksType(output, responses))
-    return "cluster"
+  const reported = reportedTexts(responses.refusals, output)
+  const ownWords = reported.reduce((rest, text) => rest.replaceAll(text, ""), output)
+  if (badFile.test(ownWords)) return "command"
+  if (reported.length > 0 || lacksType(output, responses)) return "cluster"
   if (!responses.hasRead) return "command"
   if (reportsOfState.some((report) => report.test(output))) return "cluster"
   return isInterrupted(output) ? "signal" : "command"

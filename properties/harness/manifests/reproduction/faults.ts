@@ -2,7 +2,7 @@
 import type { Fault } from "#model/events/faults.ts"
 import { injectedText } from "#properties/harness/engine/run/script/fault-text.ts"
 import { shellWord } from "#properties/harness/engine/shell-word.ts"
-import type { Setting } from "#properties/harness/manifests/reproduction/setting.ts"
+import { controlPlaneContainer, type Setting } from "#properties/harness/manifests/reproduction/setting.ts"
 
 /** For kind, where a node is a container. NODE stands for its name. */
 interface Instructions {
@@ -65,9 +65,11 @@ const machineOf = (fault: Fault): string => {
 /** The pause at the beginning or the end of the fault. */
 export const faultPause = (fault: Fault, moment: "begin" | "end", setting: Setting, seq: number): string => {
   const { says = injectedText(fault), [moment]: command } = instructionsFor(fault)
-  const machine = machineOf(fault)
-  const node = setting.isWorker(machine) ? `"$${setting.node(machine, seq)}"` : '"${context#kind-}-control-plane"'
+  // A process of the control plane has a number in the place of its machine.
+  const isStaticPod = "process" in fault && (fault.process?.split("/")[0] ?? "") in staticPods
+  const node = isStaticPod ? controlPlaneContainer : setting.containerOf(machineOf(fault), seq)
   const sentence = `${moment === "begin" ? "Cause" : "End"} this fault: ${says}.`
-  const onKind = command === undefined ? [] : [`On kind: ${command}`.split("NODE").map(shellWord).join(node)]
+  const onKind =
+    command === undefined || node === undefined ? [] : [`On kind: ${command}`.split("NODE").map(shellWord).join(node)]
   return ["pause", shellWord(sentence), ...onKind].join(" ")
 }

@@ -1,5 +1,5 @@
 /** Finds the manifests that would act on other objects of a real cluster than the script's own. */
-import type { ScriptObject } from "#model/events/steps.ts"
+import type { ScriptObject, StepOf } from "#model/events/steps.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { templateOf } from "#properties/harness/manifests/application/objects.ts"
 
@@ -9,6 +9,14 @@ const passiveKinds: ReadonlySet<string> = new Set([
   ...["RuntimeClass", "StorageClass", "ValidatingAdmissionPolicy"]
 ])
 const marks = /is-default-class|aggregate-to-/
+
+/** Returns what the patch of one of the script's objects may do to others, or undefined if it does nothing. */
+export const reachOfPatch = ({ patch, target: { kind, name } }: StepOf<"patch">): string | undefined => {
+  if (kind === "Node") return "it patches a Node, and does not undo that"
+  const text = JSON.stringify(patch)
+  const reaches = marks.test(text) || /"system-(?:cluster|node)-critical"/.test(text)
+  return reaches ? `the patch of ${kind} ${name} applies to the whole cluster` : undefined
+}
 
 /** Returns what the object may do to others, or undefined if it does nothing. */
 export const reachOf = (object: ScriptObject): string | undefined => {

@@ -7,7 +7,7 @@ import { isActive } from "#model/objects/pod/phase.ts"
 import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
 import { driver } from "#model/objects/volume-constants.ts"
 import { isChange } from "#properties/framework/history.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
+import { controlPlane, type RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { StandIns } from "#properties/harness/engine/secrets/stand-ins.ts"
 import { isSecretObject, mapChildren } from "#properties/harness/engine/secrets/values.ts"
@@ -15,6 +15,9 @@ import { shellWord } from "#properties/harness/engine/shell-word.ts"
 import { StandInImages } from "#properties/harness/manifests/reproduction/containers.ts"
 import { Namespaces } from "#properties/harness/manifests/reproduction/namespaces.ts"
 import { reachOf } from "#properties/harness/manifests/reproduction/reach.ts"
+
+/** As a word of the shell: the container of kind's control plane. */
+export const controlPlaneContainer = '"${context#kind-}-control-plane"'
 
 const objectsOf = (step: Step): ReadonlyArray<ScriptObject> => (step.type === "apply" ? (step.objects ?? []) : [])
 
@@ -53,6 +56,7 @@ export class Setting {
   readonly files = new Map<string, string>()
   /** The files never have the values of Secrets, even if the trace has them. */
   readonly #standIns = new StandIns()
+  readonly #controlPlane: ReadonlyArray<string>
   readonly #workers: ReadonlyArray<string>
   readonly #definitions: ReadonlyArray<ScriptObject>
   /** The cluster-scoped objects that the steps so far have applied, by `nameOf`. */
@@ -71,6 +75,7 @@ export class Setting {
     this.#definitions = objects.filter(isDefinition)
     this.images = new StandInImages(topology.programs ?? [], isGenerated)
     this.#workers = topology.workers.map(({ name }) => name)
+    this.#controlPlane = controlPlane(topology)
     this.#lines = lines
   }
 
@@ -115,6 +120,14 @@ export class Setting {
     this.#choices.push(`${variable}=$(${command})`, `say "$${variable} stands for "${shellWord(name)}`)
     this.#nodes.set(name, variable)
     return variable
+  }
+
+  /** As a word of the shell: the container of kind that stands for the machine, if one does. */
+  containerOf(machine: string, seq: number): string | undefined {
+    if (this.#controlPlane.includes(machine)) return controlPlaneContainer
+    // An autoscaler adds nodes during the run.
+    const isNode = this.#lines.some(({ event }) => isChange(event) && event.key === `/registry/nodes/${machine}`)
+    return isNode || this.isWorker(machine) ? `"$${this.node(machine, seq)}"` : undefined
   }
 
   isWorker(name: string): boolean {

@@ -6,6 +6,7 @@ import { stepText } from "#properties/harness/engine/run/script/narration.ts"
 import { shellWord } from "#properties/harness/engine/shell-word.ts"
 import { applyCommands } from "#properties/harness/manifests/reproduction/apply.ts"
 import { faultPause } from "#properties/harness/manifests/reproduction/faults.ts"
+import { reachOfPatch } from "#properties/harness/manifests/reproduction/reach.ts"
 import type { Setting } from "#properties/harness/manifests/reproduction/setting.ts"
 
 interface Entry {
@@ -82,9 +83,10 @@ const objectCommands = (step: Extract<Step, { readonly target: unknown }>, begun
   }
   const target = kind === "Node" && step.type === "delete" ? undefined : setting.target(step.target, line.seq)
   if (target === undefined) return [manualStep(step, "The script changes only the objects that it has created.")]
-  if (kind === "Node") setting.reach.add("it patches a Node, and does not undo that")
   switch (step.type) {
     case "patch": {
+      const reach = reachOfPatch(step)
+      if (reach !== undefined) setting.reach.add(reach)
       const type = step.patchType ?? (step.target.resource.includes(".") ? "merge" : "strategic")
       return [`k patch ${target} --type ${type} -p ${setting.patch(step, line.seq)}`]
     }
