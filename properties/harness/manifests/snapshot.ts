@@ -37,6 +37,7 @@ import { isFinished, withoutIdleFinishedPods } from "#properties/harness/manifes
 import { releaseOfSnapshot } from "#properties/harness/manifests/snapshot/release.ts"
 import {
   coverageGaps,
+  damageGaps,
   type Gap,
   momentGaps,
   releaseAssumptions
@@ -249,7 +250,12 @@ const load = (state: ClusterState, found: ReadonlyArray<Found>, options: Options
       .filter(({ kind }) => ["Service", "NodePool", "MachineDrainRule"].includes(kind)),
     webhooks: webhooksOf([...latest.values()], given, covers).all,
     assumptions: assumptionsOf(snapshot, times.taken_ms, configurations.length > 0 || coversWebhooks(covers)),
-    gaps: [...ofRelease.gaps, ...ofMoments, ...coverageGaps(given, supplied, covers, state.takesCovers)],
+    gaps: [
+      ...ofRelease.gaps,
+      ...ofMoments,
+      ...coverageGaps(given, supplied, covers, state.takesCovers),
+      ...damageGaps(state)
+    ],
     caveat: release.caveat,
     unmodelled,
     notes: [...release.notes, ...ofRelease.notes, ...ofKept, ...state.notes]

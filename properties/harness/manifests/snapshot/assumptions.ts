@@ -24,7 +24,7 @@ import type { SnapshotRelease } from "#properties/harness/manifests/snapshot/rel
 
 /** Something that neither a flag nor the input settles, and that can decide a claim. */
 export interface Gap {
-  readonly about: "budgets" | "volumes" | "pods" | "nodes" | "moment" | "release" | "rollouts"
+  readonly about: "budgets" | "volumes" | "pods" | "nodes" | "moment" | "damage" | "release" | "rollouts"
   readonly message: string
   /** The namespaces that it concerns, unless it concerns all. */
   readonly namespaces?: ReadonlyArray<string>
@@ -104,6 +104,10 @@ export const momentGaps = ({ disputed }: ClusterState, resources: ReadonlyArray<
   const message = `the input shows two moments, and only one has ${namesText(names)}; give the output of one moment`
   return [{ about: "moment", message }]
 }
+
+/** A part of the files that was not read may hold any object. */
+export const damageGaps = ({ losses }: ClusterState): ReadonlyArray<Gap> =>
+  losses.map((message) => ({ about: "damage", message }))
 
 /** `supplied` are the objects that were added to those of the file. */
 export const coverageGaps = (

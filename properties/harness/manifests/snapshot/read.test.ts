@@ -187,3 +187,15 @@ it("leaves a manifest that only names the fields of an export to the reader of m
   const text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n  uid: a\n  uid: b\n  resourceVersion: c\n"
   expect(await readClusterState([join(written({ "app.yaml": text }), "app.yaml")])).toBeUndefined()
 })
+
+it("a snapshot with a damaged file is inconclusive, whatever that file held", async () => {
+  const whole = { "all.yaml": yaml(listOf(clusterWith({ maxUnavailable: 1 }))) }
+  const verdictOf = (files) => check(written(files), "--covers", "all-namespaces", "--surge", "1")
+  expect((await verdictOf(whole)).status).toBe(0)
+  const services = json({ apiVersion: "v1", kind: "ServiceList", items: [exported("v1", "Service", "web")] }).slice(
+    0,
+    -40
+  )
+  const { status, stdout } = await verdictOf({ ...whole, "services.json": services })
+  expect([status, stdout]).toEqual([5, expect.stringMatching(/^inconclusive: .*services\.json/m)])
+})

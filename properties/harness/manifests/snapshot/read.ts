@@ -10,7 +10,7 @@ import { findFiles } from "#properties/harness/engine/files/paths.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 import { newFacts, readClusterInto } from "#properties/harness/judge/read.ts"
 import { parseCovers } from "#properties/harness/judge/read/covers-flag.ts"
-import { damagedText } from "#properties/harness/judge/read/damage.ts"
+import { lossesIn } from "#properties/harness/judge/read/losses.ts"
 import type { Sink } from "#properties/harness/judge/read/segments.ts"
 import { type Opened, openFiles, type Source, sourceOf } from "#properties/harness/judge/read/source.ts"
 import { isChart } from "#properties/harness/manifests/render/helm.ts"
@@ -37,6 +37,8 @@ export interface ClusterState {
   readonly isDump: boolean
   /** False if --covers cannot add to the coverage: a recording says what it has, and a damaged list stays unknown. */
   readonly takesCovers: boolean
+  /** The parts of the files that were not read. */
+  readonly losses: ReadonlyArray<string>
   /** The objects that the input has at one of its moments, and lacks at another. */
   readonly disputed: Moments["disputed"]
   /** The paths that hold manifests, alone or beside the state. */
@@ -115,11 +117,6 @@ class LastState implements Sink {
   disturbed(): void {}
 }
 
-const cutNote = ({ account, form }: Source): ReadonlyArray<string> =>
-  account.isCut && form !== "snapshot"
-    ? [`${account.file} is cut short, and covers only the lists that it completes`]
-    : []
-
 const isDamagedState = ({ account, input }: Source): boolean =>
   account.accounted.skipped.some(({ reason }) => reason === "damaged-file") &&
   (looksLikeState(input.head) || beginsList(input.head))
@@ -170,10 +167,7 @@ export const readClusterState = async (
     takesCovers: facts.damaged.length === 0 && sources.every(({ form }) => form !== "recording"),
     manifestPaths: paths.filter((path) => byPath.get(path)?.some(({ input }) => mixed.includes(input)) ?? true),
     disputed: facts.moments?.disputed ?? [],
-    notes: [
-      ...facts.damaged.map(damagedText),
-      ...sources.flatMap(cutNote),
-      ...(facts.moments ? [momentsNote(facts.moments)] : [])
-    ]
+    losses: sources.flatMap(({ account }) => lossesIn(account.accounted)),
+    notes: facts.moments ? [momentsNote(facts.moments)] : []
   }
 }
