@@ -16,6 +16,7 @@ import { writeShard } from "#properties/harness/manifests/sweep/results.ts"
 import { assumedIn } from "#properties/harness/engine/mode/assumptions.ts"
 import { idsOf } from "#properties/harness/engine/report/claims.ts"
 import { runnerOf } from "#properties/harness/manifests/worker.ts"
+import { survivingWorkers, type WorkersContext } from "#properties/harness/engine/mode/lost-workers.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { blameUser, loadChoice, replayable } from "#properties/harness/engine/mode/user-properties.ts"
 import { checkExpectationsFile } from "#properties/harness/engine/files/expectations.ts"
@@ -59,7 +60,7 @@ const failurePrinter = ({ progress }: ModeContext): Plan["onFailure"] => {
   }
 }
 
-const checkApplied = async (flags: ManifestsFlags, context: ModeContext): Promise<Report> => {
+const checkApplied = async (flags: ManifestsFlags, context: WorkersContext): Promise<Report> => {
   const { began_ms, out, progress } = context
   const { allProperties: checksCluster, failFast, minutes, only, seed, skip } = flags
   const jobs = flags.jobs ?? Math.min(defaultJobs_max, availableParallelism())
@@ -101,7 +102,7 @@ const checkApplied = async (flags: ManifestsFlags, context: ModeContext): Promis
     sourceOf: (violation) => tracedSourceOf(prepared, violation) ?? (old && tracedSourceOf(old, violation)),
     traceFile: (name, folder) => out.pathsFor(name, folder).trace
   }
-  const found = await runnerOf(setup, choice, jobs).pipe(
+  const found = await runnerOf(setup, choice, jobs, context.onWorkerLost).pipe(
     Effect.flatMap((run) => Effect.promise(() => search({ ...plan, run }, flags, old))),
     Effect.scoped,
     Effect.runPromise
@@ -149,5 +150,5 @@ export const checkManifests = async (flags: ManifestsFlags, context: ModeContext
   if (ofUpgrade !== undefined) {
     throw new BadInput({ message: `--${ofUpgrade} needs a snapshot: exported pods, and their Nodes` })
   }
-  return checkApplied(flags, context)
+  return survivingWorkers(context, (later) => checkApplied(flags, later))
 }

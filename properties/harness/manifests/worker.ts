@@ -121,7 +121,7 @@ function* performOnce(setup: Setup, choice: Choice, task: Task, signal: AbortSig
   return outcome
 }
 
-const inThisProcess = (setup: Setup, choice: Choice): Plan["run"] => (task, signal) =>
+export const inThisProcess = (setup: Setup, choice: Choice): Plan["run"] => (task, signal) =>
   runYielding(perform(setup, choice, task, signal))
 
 /** Half of what a campaign's workers have, so that two workers and their parent stay below 1 GB. */
@@ -129,7 +129,7 @@ const youngGeneration_mib = 32
 
 /** At most `jobs` runs may be open at one time. */
 export const runnerOf = (
-  setup: Setup, choice: Choice, jobs: number, onLost = (reason: string): void => { throw new Error(reason) }
+  setup: Setup, choice: Choice, jobs: number, onLost: (reason: string) => void
 ): Effect.Effect<Plan["run"], never, Scope.Scope> =>
   Effect.gen(function* () {
     const runHere = inThisProcess(setup, choice)

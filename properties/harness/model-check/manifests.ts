@@ -1,6 +1,5 @@
 /** plimsoll model-check -f: searches the user's workloads, and reports the paths that replay. */
 import { existsSync } from "node:fs"
-import { Effect } from "effect"
 import type { RuleBounds } from "#model/composition/scope.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { identified } from "#properties/framework/property.ts"
@@ -27,7 +26,7 @@ import { isSearchable } from "#properties/harness/manifests/search/scopes.ts"
 import * as summary from "#properties/harness/manifests/search/summary.ts"
 import { placedWarnings, refuseInvalid, tracedSourceOf } from "#properties/harness/manifests/sources.ts"
 import { readVersions, type Versions, writtenFieldUses } from "#properties/harness/manifests/versions.ts"
-import { runnerOf } from "#properties/harness/manifests/worker.ts"
+import { inThisProcess } from "#properties/harness/manifests/worker.ts"
 import type { WorkloadFlags } from "#properties/harness/model-check/flags.ts"
 import { claimKindOf } from "#properties/harness/model-check/rule-scopes.ts"
 import { withFieldGaps } from "#properties/harness/manifests/fields/verdict.ts"
@@ -292,9 +291,5 @@ export const checkWorkloads = async (flags: WorkloadFlags, context: ModeContext)
     const uses = [...writtenFieldUses(versions), ...outcome.fieldUses]
     return withReleases(withFieldGaps(report, { ...prepared, uses, properties: choice.properties ?? [] }), releases)
   }
-  return runnerOf({ application, checksCluster: false, selected }, choice, 1).pipe(
-    Effect.flatMap((run) => Effect.promise(() => check(run))),
-    Effect.scoped,
-    Effect.runPromise
-  )
+  return check(inThisProcess({ application, checksCluster: false, selected }, choice))
 }
