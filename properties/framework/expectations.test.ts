@@ -13,7 +13,7 @@ import { messageIn } from "#properties/framework/property/violation.ts"
 const read = (claim: string, kind = "Pod") => expectationsIn(parseDocuments(
   `expectations:\n- name: a\n  select: { kind: ${kind}, labels: { app: web } }\n  ${claim}`, "e.yaml"))
 const pod = (name: string, status: string, app = "web") => ({ seq: 1, at_ms: 5, event: {
-  type: "object.updated", resource: "pods", object: { kind: "Pod",
+  type: "object.updated", resource: "pods", object: { apiVersion: "v1", kind: "Pod",
     metadata: { name, uid: name, labels: { app }, creationTimestamp: timeOf(epoch_ms) },
     status: { conditions: [{ type: "Ready", status }] } }
 } }) as unknown as Line

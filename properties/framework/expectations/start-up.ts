@@ -39,6 +39,13 @@ const isStarting = (object: ApiObject): boolean | undefined => {
 
 const statusOf = (object: ApiObject): Readonly<Record<string, unknown>> => Object(Reflect.get(object, "status"))
 
+/** True if a workload has its ready pods, and only waits for `minReadySeconds`. */
+const isBecomingAvailable = (object: ApiObject): boolean => {
+  const { desiredNumberScheduled, numberReady, readyReplicas } = statusOf(object)
+  const desired = desiredNumberScheduled ?? Object(Reflect.get(object, "spec")).replicas
+  return isStarting(object) === true && Number(numberReady ?? readyReplicas) >= Number(desired)
+}
+
 /** True until a controller has reported a generation. */
 const isUnobserved = (object: ApiObject): boolean => !statusOf(object)["observedGeneration"]
 
@@ -162,7 +169,9 @@ export class StartUp {
       if (objects.every((object) => isStarting(object) === false) && isNextStep) return true
       return at_ms - created_ms >= (objects.some(isCustom) ? starting_ms : reported_ms)
     }
-    const started = [...this.#waiting].filter(([, waiting]) => isDeployed || hasStarted(waiting))
+    const wasDeployed = ({ latest }: Waiting): boolean =>
+      isDeployed && !(latest.objects.some(isBecomingAvailable) && this.#readsStatus(latest))
+    const started = [...this.#waiting].filter(([, waiting]) => wasDeployed(waiting) || hasStarted(waiting))
     return started.flatMap(([key]) => this.#start(key) ?? [])[0]
   }
 

@@ -178,7 +178,8 @@ it.each([
 })
 
 it("fast-check skips an input of `holds` that has no case, and fails if no input has one", () => {
-  const inputs = [[cordon], [{ apply: pod("p") }]].map((steps) => inputOfScenario({ cluster: { nodes: 1 }, steps }))
+  const objects = [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "c" } }, pod("p")]
+  const inputs = objects.map((apply) => inputOfScenario({ cluster: { nodes: 1 }, steps: [{ apply }] }))
   const checked = (values) =>
     fc.check(fc.property(fc.constantFrom(...values), holds([always({ ...about, check: () => true })])), {
       examples: [[inputs[0]]],

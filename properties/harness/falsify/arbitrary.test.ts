@@ -30,8 +30,9 @@ it("generates the same inputs for `for`, whatever holds() was called with", () =
 it("checks no property on an input that a shared arbitrary generated for another", () => {
   const shared = runInput()
   fc.assert(fc.property(shared, holds([named])), { seed: 1, numRuns: 2 })
-  const { failed, numSkips } = fc.check(fc.property(shared, holds([ordered])), parameters)
-  expect({ failed, numSkips }).toEqual({ failed: true, numSkips: 1 })
+  const first = fc.check(fc.property(shared, holds([ordered])), { ...parameters, maxSkipsPerRun: 0 })
+  expect(first).toMatchObject({ numRuns: 0, numSkips: 1 })
+  expect(fc.check(fc.property(shared, holds([ordered])), parameters).counterexample).not.toBeNull()
 })
 
 it("does not aim an arbitrary that an earlier test has created", async () => {

@@ -140,6 +140,7 @@ it("runs several controllers, and the garbage collector deletes what they own", 
   }, { name, owns: ["configmaps"] })
   const changes = []
   const watcher = always({ id: "own.changes", says: "notes changes", each: ["configmaps.created", "configmaps.deleted"],
+    while: ({ metadata }) => metadata.name !== "kube-root-ca.crt",
     check: ({ metadata }, { line }) => changes.push(`${metadata.name} ${line.event.type.slice(7, 8)}`) > 0 })
   play([maker("x"), maker("y")], [watcher], { verb: "delete", resource: "configmaps", name: "x" },
     { verb: "delete", resource: apps, name: "a" })

@@ -26,7 +26,8 @@ const inconclusive = (messages: ReadonlyArray<string>): Inconclusive =>
  */
 export const holdsWith =
   (all: Options, explain?: (input: RunInput, broken: Broken) => string) =>
-  (input: RunInput, adapt?: (input: RunInput) => RunInput): CaseCounts | undefined => {
+  (input: RunInput): CaseCounts | undefined => {
+    const adapt = (given: RunInput): RunInput => withReadResources(given, (all.properties ?? []).filter(isUsers))
     const { broken, cases, undecided } = runCandidate(input, all, adapt)
     if (broken === undefined) {
       if (undecided.length === 0) return cases
@@ -34,9 +35,9 @@ export const holdsWith =
     }
     if (broken.exception?.name === mistakeName) throw new TypeError(broken.exception.message)
     const numbers = broken.invariants.length === 0 ? "" : ` (invariant ${broken.invariants.join(", ")})`
-    // The first line is that of release 0.1.0: callers match it with toThrow().
+    // Callers match the first line with toThrow().
     const current = broken.id === broken.says ? "" : `\nviolated ${broken.id}: ${broken.says}`
-    const more = explain === undefined ? "" : `\n${explain(input, broken)}`
+    const more = explain === undefined ? "" : `\n${explain(adapt(input), broken)}`
     const message = `${broken.kind}: ${broken.property}${numbers}\n${broken.message}${current}${more}`
     throw new Violated(message, [findingOf(broken)])
   }
@@ -77,7 +78,7 @@ export const holds = (
   const exercised = new Set<string>()
   return (input) => {
     followPredicate(input, aim)
-    const cases = check(input, (given) => withReadResources(given, ofUser))
+    const cases = check(input)
     if (cases === undefined) return
     const idle = required.filter(({ id }) => cases[id] === undefined || checkedOf(cases[id]) === 0)
     for (const property of required) if (!idle.includes(property)) exercised.add(property.id)
