@@ -62,11 +62,56 @@ describe("a hidden value", () => {
     expect((await judge("size(object.data) < 2")).status).toBe(0)
   })
 
-  it("of a snapshot stays only if an expectation reads it", async () => {
-    const check = (always) => forecast("kubeadm.json", "-f", "config-map.json", "--properties", expecting(always))
-    expect(await check("object.data.mode != 'debug'")).toMatchObject({ status: 1 })
+  it("of a snapshot stays only with --keep-contents, and is otherwise inconclusive to read", async () => {
+    const check = (always, ...flags) =>
+      forecast("kubeadm.json", "-f", "config-map.json", "--properties", expecting(always), ...flags)
+    expect((await check("object.data.mode != 'debug'")).status).toBe(5)
     expect((await check("size(object.data) == 1")).status).toBe(0)
     expect(textOf("plimsoll-out/upgrade.ndjson")).not.toContain("debug")
+    expect((await check("object.data.mode != 'debug'", "--keep-contents")).status).toBe(1)
+  })
+
+  const property = (each, check) =>
+    written(
+      `import { always } from "plimsoll"
+      export const a = always({ id: "mine.a", says: "it has no bad value", each: "${each}", check: ${check} })`,
+      "js"
+    )
+  const lacksDebug = "(object) => !JSON.stringify(object).includes('debug')"
+  const withVariable = (value) => {
+    const list = JSON.parse(textOf("kubeadm.json"))
+    for (const { kind, spec } of list.items) if (kind === "Pod") spec.containers[0].env = [{ name: "MODE", value }]
+    return written(list)
+  }
+
+  it("is inconclusive for a property that reads a stand-in without naming its field", async () => {
+    const check = (...flags) => forecast(withVariable("debug"), "--properties", property("pods", lacksDebug), ...flags)
+    expect(await check()).toMatchObject({ status: 5, stdout: expect.stringContaining("--keep-contents") })
+    expect((await check("--keep-contents")).status).toBe(1)
+  })
+
+  it("stays out of the trace if a property reads only the names of variables", async () => {
+    const lacks = (name) => property("pods", `({ spec }) => !spec.containers[0].env?.some((e) => e.name === "${name}")`)
+    const snapshot = withVariable("swordfish")
+    expect((await forecast(snapshot, "--properties", lacks("OTHER"))).status).toBe(0)
+    expect(textOf("plimsoll-out/upgrade.ndjson")).not.toContain("swordfish")
+    expect((await forecast(snapshot, "--properties", lacks("MODE"))).status).toBe(1)
+  })
+
+  it("is inconclusive for a property that reads a hash of a recording", async () => {
+    const judge = (dump, check) => run("judge", dump, "--properties", property("configmaps", check))
+    const hashed = edited("config-map.json", "debug", "hmac-sha256:00ff")
+    expect((await judge(hashed, lacksDebug)).status).toBe(5)
+    expect((await judge(hashed, "(map) => Object.keys(map.data).length === 1")).status).toBe(0)
+    expect((await judge("config-map.json", lacksDebug)).status).toBe(1)
+  })
+
+  it("is inconclusive for a step of a scenario", async () => {
+    const steps = [{ expect: { select: { kind: "Pod" }, that: "object.spec.containers[0].env[0].value == 'debug'" } }]
+    const document = { manifests: withVariable("debug"), covers: ["pdb", "all-namespaces"], steps }
+    const scenario = written(document, "scenario.yaml")
+    expect((await run("run", scenario)).status).toBe(5)
+    expect((await run("run", scenario, "--keep-contents")).status).toBe(0)
   })
 })
 

@@ -32,7 +32,6 @@ import { checkSnapshot } from "#properties/harness/manifests/forecast/run.ts"
 import { loadSnapshot } from "#properties/harness/manifests/snapshot.ts"
 import { readingProgress } from "#properties/harness/judge/read/progress.ts"
 import { releaseInFlag } from "#properties/harness/engine/mode/kubernetes-flag.ts"
-import { readText } from "#properties/harness/engine/files/text.ts"
 
 const defaultRuns = 20
 const defaultJobs_max = 8
@@ -134,11 +133,10 @@ const checkApplied = async (flags: ManifestsFlags, context: WorkersContext): Pro
 }
 
 export const checkManifests = async (flags: ManifestsFlags, context: ModeContext): Promise<Report> => {
-  const { cluster, covers, namespace, secretValues } = flags
+  const { cluster, covers, keepContents, namespace, secretValues } = flags
   const onProgress = readingProgress(context.progress)
   const kubernetes = releaseInFlag(flags.kubernetes)
-  const checks = flags.properties === undefined ? [] : [readText(flags.properties)]
-  const options = { checks, cluster, covers, kubernetes, namespace, onProgress, secretValues, isLean: true }
+  const options = { cluster, covers, keepContents, kubernetes, namespace, onProgress, secretValues, isLean: true }
   const snapshot = await loadSnapshot(flags.filename, options)
   const ofSweep = (["bound", "shard"] as const).find((name) => flags[name] !== undefined) ?? (flags.never[0] && "never")
   if (snapshot !== undefined && ofSweep)

@@ -21,7 +21,7 @@ import { assumptionsOf, whyUnmodelled } from "#properties/harness/manifests/snap
 import { describedNodes, type Nodes } from "#properties/harness/manifests/snapshot/nodes.ts"
 import { type ClusterState, type Found, readClusterState } from "#properties/harness/manifests/snapshot/read.ts"
 import { withRevisions } from "#properties/harness/manifests/snapshot/revisions.ts"
-import { contentsReadBy, NumberedStandIns } from "#properties/harness/manifests/snapshot/stand-ins.ts"
+import { type Contents, NumberedStandIns } from "#properties/harness/manifests/snapshot/stand-ins.ts"
 import { asStored, type Times } from "#properties/harness/manifests/snapshot/stored.ts"
 import { absentNodes, suppliedFor, withProvisioners } from "#properties/harness/manifests/snapshot/supplied.ts"
 import { withResolvedReferences } from "#properties/harness/manifests/snapshot/uids.ts"
@@ -74,8 +74,9 @@ export interface Options {
   readonly namespace?: string | undefined
   /** Restores only the deciding resources. */
   readonly isLean?: boolean
-  /** The texts of the user's expectations and modules. The values that they may read get no stand-ins. */
-  readonly checks?: ReadonlyArray<string>
+  /** The values of ConfigMaps and `env` get no stand-ins. */
+  readonly keepContents?: boolean | undefined
+  /** No value gets a stand-in. */
   readonly secretValues?: boolean | undefined
 }
 
@@ -194,11 +195,15 @@ const storeFor = (found: ReadonlyArray<Found>, standIns: NumberedStandIns, times
   return { store, problems, unknown }
 }
 
+const keptBy = ({ keepContents, secretValues }: Options): ReadonlyArray<Contents> => {
+  if (secretValues === true) return ["ConfigMap", "env", "Secret"]
+  return keepContents === true ? ["ConfigMap", "env"] : []
+}
+
 const load = (state: ClusterState, found: ReadonlyArray<Found>, options: Options): LoadedSnapshot => {
   const times = timesOf(state)
   const release = releaseOfSnapshot(state, found, options)
-  const kept = contentsReadBy(options.checks ?? [])
-  const standIns = new NumberedStandIns(options.secretValues === true ? [...kept, "Secret"] : kept)
+  const standIns = new NumberedStandIns(keptBy(options))
   const { problems, store, unknown } = storeFor(found, standIns, times, release.topology.kubernetes)
   const configurations = store(found.flatMap(asConfiguration))
   const isRestored = ({ resource }: Found): boolean =>
@@ -241,7 +246,6 @@ const load = (state: ClusterState, found: ReadonlyArray<Found>, options: Options
   const dropped = unknown.map(({ field, object }) => ({ subject: subjectOf(object), field }))
   const ofRelease = releaseAssumptions(release, found, dropped)
   const ofMoments = momentGaps(state, decidingResources)
-  const ofKept = kept.map((contents) => `traces hold the ${contents} values, because your properties may read them`)
   return {
     topology: { ...topologyOf(snapshot, times), ...release.topology },
     manifests,
@@ -258,7 +262,7 @@ const load = (state: ClusterState, found: ReadonlyArray<Found>, options: Options
     ],
     caveat: release.caveat,
     unmodelled,
-    notes: [...release.notes, ...ofRelease.notes, ...ofKept, ...state.notes]
+    notes: [...release.notes, ...ofRelease.notes, ...state.notes]
   }
 }
 

@@ -271,7 +271,8 @@ export const upgradedApplication = (old: Prepared, current: Prepared): Applicati
 export const readVersions = async (flags: ManifestsFlags): Promise<Versions> => {
   const allowsExisting = flags.failOn === "new"
   if (allowsExisting && flags.from.length === 0) throw new BadInput({ message: "--fail-on new needs --from" })
-  const secrets = { keepsValues: flags.secretValues, files: [flags.properties], standIns: new StandIns() }
+  const kept = { keepsValues: flags.secretValues, keepsContents: flags.keepContents }
+  const secrets = { ...kept, files: [flags.properties], standIns: new StandIns() }
   const both = await withTemporaryDirectory("charts", (scratch) => readBoth(flags, scratch))
   const { releases, undecided } = both
   const waivers = [...both.prepared.waivers, ...(flags.config === undefined ? [] : readSettings(flags.config).waivers)]

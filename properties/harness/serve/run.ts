@@ -35,10 +35,9 @@ const whatIsServed = (profile: Profile, { replaced, workers }: Topology): string
 
 /** The cluster of a snapshot, or one to which the manifests are applied. */
 const initialCluster = async (flags: ServeFlags): Promise<Prepared> => {
-  const { cluster, filename, profile, without } = flags
+  const { cluster, filename, keepContents, profile, secretValues, without } = flags
   const kubernetes = releaseInFlag(flags.kubernetes)
-  const checks = flags.properties === undefined ? [] : [readText(flags.properties)]
-  const options = { checks, cluster, kubernetes, secretValues: flags.secretValues }
+  const options = { cluster, keepContents, kubernetes, secretValues }
   const snapshot = profile === "cluster" ? await loadSnapshot(filename, options) : undefined
   if (snapshot !== undefined && without !== undefined) {
     throw new BadInput({ message: "--without needs manifests, and -f names a snapshot" })

@@ -2,6 +2,7 @@
 import type { ApiObject } from "#model/kinds.ts"
 import { unwrittenFields } from "#model/objects/fields/unwritten.ts"
 import { secretReadText } from "#properties/framework/expectations/hidden-values.ts"
+import { WatchedContents } from "#properties/harness/engine/check/watched-contents.ts"
 import { watchedSecret } from "#properties/harness/engine/check/watched-secrets.ts"
 
 type Fields = Record<string, unknown>
@@ -51,6 +52,12 @@ export class UnwrittenReads {
   readonly #copies = new WeakMap<object, unknown>()
   /** Says which unwritten field or stand-in the running claim has read first. */
   #read: string | undefined
+  readonly #contents = new WatchedContents((why) => void (this.#read ??= why))
+
+  /** The object with a getter for each hidden value of a ConfigMap or of `env`. */
+  withWatchedContents(object: ApiObject): ApiObject {
+    return this.#contents.of(object)
+  }
 
   /** The object with a getter for each unwritten field that it lacks. The getters are not enumerable. */
   watched(object: ApiObject): ApiObject {

@@ -1,6 +1,7 @@
 /**
  * The objects as users' properties get them. They differ from the committed ones only in fields that are not
- * enumerable: an omitted count is 0, and a field that Plimsoll does not write notes which property reads it.
+ * enumerable: an omitted count is 0, and a field that Plimsoll does not write notes which property reads it. So does a
+ * hidden value.
  */
 import type { Line } from "#model/events.ts"
 import { withZeroCounts } from "#model/internal/omitted-counts.ts"
@@ -57,7 +58,8 @@ export class UserView {
     }
   }
 
-  #ofObject(object: ApiObject): ApiObject {
+  #ofObject(committed: ApiObject): ApiObject {
+    const object = this.#reads.withWatchedContents(committed)
     if (hasReportedCounts(object)) return withZeroCounts(object)
     return this.#isOwnRun ? this.#reads.watched(object) : object
   }

@@ -3,7 +3,8 @@ import type { ApiObject } from "#model/kinds.ts"
 import { isStandIn } from "#properties/framework/expectations/hidden-values.ts"
 import { isInCallback } from "#properties/harness/engine/processes/stuck-callback.ts"
 
-const withGetters = (values: object, onRead: () => void): object => {
+/** A copy that calls `onRead` when a user's callback reads one of its hidden values. */
+export const withGetters = (values: object, isHidden: (value: unknown) => boolean, onRead: () => void): object => {
   const copy = { ...values }
   for (const [key, value] of Object.entries(values)) {
     const get = (): unknown => {
@@ -11,7 +12,7 @@ const withGetters = (values: object, onRead: () => void): object => {
       if (isInCallback()) onRead()
       return value
     }
-    if (isStandIn(value)) Object.defineProperty(copy, key, { get, enumerable: true })
+    if (isHidden(value)) Object.defineProperty(copy, key, { get, enumerable: true })
   }
   return copy
 }
@@ -22,7 +23,7 @@ export const watchedSecret = (secret: ApiObject, onRead: () => void): ApiObject 
   const { annotations } = secret.metadata
   return {
     ...secret,
-    ...(data && { data: withGetters(data, onRead) }),
-    metadata: { ...secret.metadata, ...(annotations && { annotations: withGetters(annotations, onRead) }) }
+    ...(data && { data: withGetters(data, isStandIn, onRead) }),
+    metadata: { ...secret.metadata, ...(annotations && { annotations: withGetters(annotations, isStandIn, onRead) }) }
   } as ApiObject
 }

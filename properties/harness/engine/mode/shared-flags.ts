@@ -50,7 +50,7 @@ export const allProperties = toggle("Also check Kubernetes' own properties and t
 
 export const secretValues = toggle("Keep the values of Secrets in traces and scenarios, instead of stand-ins")
 
-export const keepContents = toggle("Show the values of ConfigMaps and env in pages, instead of stand-ins")
+export const keepContents = toggle("Keep the values of ConfigMaps and env in pages and snapshots, instead of stand-ins")
 
 export const command = (description: string): FlagSpec<ReadonlyArray<string>> => ({
   ...list(`After --: ${description}`),

@@ -19,6 +19,8 @@ interface Given extends Pick<Prepared, "application" | "warnings">, Partial<Pick
 
 export interface SecretOptions {
   readonly keepsValues: boolean
+  /** The ConfigMaps and `env` of exported objects keep their values. */
+  readonly keepsContents?: boolean
   /** A real client takes part in the run, so the caller replaces the values afterwards, in the run's input. */
   readonly needsValues?: boolean
   /** The user's files of expectations and modules of properties. */
@@ -32,10 +34,10 @@ const contentsByStandIns = new WeakMap<StandIns, ExportedContents>()
 /** The function that hides an exported object's contents. It changes nothing if the user's checks may read them. */
 const contentsHider = (
   { application, checks, sources, steps = [] }: Given,
-  { files, keepsValues, standIns }: Required<SecretOptions>
+  { files, keepsContents, keepsValues, standIns }: Required<SecretOptions>
 ): (<Item extends ScriptObject>(object: Item) => Item) => {
   const isExported = (object: ScriptObject): boolean => sources?.get(subjectOf(object))?.isExported === true
-  if (keepsValues || !application.objects.some(isExported)) return (object) => object
+  if (keepsValues || keepsContents || !application.objects.some(isExported)) return (object) => object
   const texts = [
     JSON.stringify([
       checks?.expectations,
@@ -52,10 +54,10 @@ const contentsHider = (
 /** With `keepsValues`, it adds a warning for each Secret. Throws BadInput. */
 export const withStandIns = <T extends Given>(
   given: T,
-  { files, keepsValues, needsValues = false, standIns = new StandIns() }: SecretOptions
+  { files, keepsContents = false, keepsValues, needsValues = false, standIns = new StandIns() }: SecretOptions
 ): T => {
   const { application, checks, manifests, steps } = given
-  const withoutContents = contentsHider(given, { files, keepsValues, needsValues, standIns })
+  const withoutContents = contentsHider(given, { files, keepsContents, keepsValues, needsValues, standIns })
   const replacedValues = new KnownSecrets()
   const subjects = new Set<string>()
   const replaced = (secret: unknown): unknown => {

@@ -12,22 +12,12 @@ import { itemsOf, pathAt } from "#properties/harness/manifests/scenario/paths.ts
 import { ScenarioFile } from "#properties/harness/manifests/scenario/schema.ts"
 import { loadSnapshot } from "#properties/harness/manifests/snapshot.ts"
 import { preparedSnapshot } from "#properties/harness/manifests/snapshot/prepared.ts"
-import { readText } from "#properties/harness/engine/files/text.ts"
 
 interface LoadOptions extends Additions {
   /** True if the Secrets of a snapshot keep their values. */
   readonly secretValues?: boolean | undefined
-}
-
-/** The texts of everything in a scenario that may read the values of an object. */
-const checksAt = (at: Located, directory: string, additions: LoadOptions): ReadonlyArray<string> => {
-  const own = childOf(at, "properties")
-  const files = [own.value === undefined ? undefined : pathAt(own, directory), additions.properties]
-  const steps = itemsOf(childOf(at, "steps")).flatMap((step) => [childOf(step, "expect"), childOf(step, "wait")])
-  return [
-    JSON.stringify([childOf(at, "expectations"), ...steps].map(({ value }) => value)),
-    ...files.flatMap((file) => (file === undefined ? [] : readText(file)))
-  ]
+  /** True if its ConfigMaps and `env` do. */
+  readonly keepContents?: boolean | undefined
 }
 
 /** The manifests of a scenario may be a snapshot, as those of `check -f` may. */
@@ -37,9 +27,9 @@ const snapshotAt = async (at: Located, directory: string, additions: LoadOptions
   if ((from ?? gitops ?? helm) !== undefined || items.some(({ value }) => typeof value !== "string")) return undefined
   const nodes = typeof cluster === "string" ? pathAt(childOf(at, "cluster"), directory) : cluster
   const paths = items.map((item) => pathAt(item, directory))
-  const checks = checksAt(at, directory, additions)
-  const { secretValues } = additions
-  const snapshot = await loadSnapshot(paths, { checks, cluster: nodes, covers, kubernetes, namespace, secretValues })
+  const { keepContents, secretValues } = additions
+  const options = { cluster: nodes, covers, keepContents, kubernetes, namespace, secretValues }
+  const snapshot = await loadSnapshot(paths, options)
   return snapshot && preparedSnapshot(snapshot)
 }
 

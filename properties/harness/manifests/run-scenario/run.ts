@@ -35,7 +35,8 @@ export const runScenario = async (flags: ScenarioFlags, context: ModeContext): P
     : document
   const written = await loadScenario(stated, dirname(flags.file!), flags)
   const needsValues = written.invocations.size > 0 && !flags.onKubernetes
-  const scenario = withStandIns(written, { keepsValues: flags.secretValues, needsValues, files: written.modules })
+  const kept = { keepsValues: flags.secretValues, keepsContents: flags.keepContents }
+  const scenario = withStandIns(written, { ...kept, needsValues, files: written.modules })
   const real = flags.onKubernetes
     ? new RealRuns(scenario.file, await kubernetesFor(context), flags.selfCheck, context)
     : undefined

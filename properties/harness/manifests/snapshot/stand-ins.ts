@@ -1,27 +1,12 @@
 /** Replaces the values of Secrets, ConfigMaps and `env` by numbered stand-ins. Equal values get equal ones. */
 import { Predicate } from "effect"
 import { manifestAnnotations } from "#properties/harness/engine/secrets/content-stand-ins.ts"
-import { readsData, readsEnv } from "#properties/framework/expectations/hidden-values.ts"
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
 
 const mapValues = (record: object, change: (value: unknown, key: string) => unknown): Record<string, unknown> =>
   Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value, key)]))
 
 export type Contents = "ConfigMap" | "Secret" | "env"
-
-/** A module that imports more than Plimsoll may read the values in code that is not searched. */
-const importsOwnCode = /\b(?:from|import|require)[\s(]*["'`]\./
-
-/** The ConfigMaps and `env` that these expectations or modules may read. A stand-in must never change their verdict. */
-export const contentsReadBy = (sources: ReadonlyArray<string>): ReadonlyArray<Contents> => {
-  const text = sources.join("\n")
-  const isOpen = importsOwnCode.test(text)
-  const candidates: ReadonlyArray<Contents | false> = [
-    (isOpen || (/configmap/i.test(text) && readsData(text))) && "ConfigMap",
-    (isOpen || readsEnv(text)) && "env"
-  ]
-  return candidates.filter((contents) => contents !== false)
-}
 
 export class NumberedStandIns {
   readonly #numbers = new Map<string, number>()

@@ -95,7 +95,7 @@ export class Conditions {
   #evaluate(step: Claim, test: Test): Result {
     const { select } = step
     const selected = [...this.#objects.get(select.kind)!.values()].filter((object) => isSelected(select, object))
-    const whyHidden = select.kind === "Secret" && selected.map(hiddenValueTest(sourceOf(step) ?? "")).find(Boolean)
+    const whyHidden = selected.map(hiddenValueTest(sourceOf(step) ?? "")).find(Boolean)
     if (whyHidden) return new UnwrittenRead(whyHidden)
     try {
       return this.#reads.resultOf(() => test(selected.map((object) => this.#reads.watched(object))))
