@@ -3,6 +3,7 @@ import type { RequirementName } from "#model/events/steps.ts"
 import type { Condition } from "#properties/harness/manifests/application/flags.ts"
 import { addedCounts, count, plural } from "#properties/harness/engine/counts.ts"
 import { clockFact, notCheckedOnClock, repairWarnings } from "#properties/harness/controller/clock-report.ts"
+import { doubtfulText, isDoubtful } from "#properties/harness/controller/doubtful.ts"
 import type { ControllerFlags } from "#properties/harness/controller/flags.ts"
 import { clockOf, type Program } from "#properties/harness/external/program.ts"
 import { writeText } from "#properties/harness/engine/report/outcome.ts"
@@ -213,11 +214,6 @@ const undecidedOf = (
   return [...reasons.filter((reason) => reason !== undefined), ...tally.exercised.flatMap(({ undecided }) => undecided)]
 }
 
-/** The controller may wait for something that the simulation lacks, so this is no violation. */
-const isUnreadyWorkload = ({ id }: Warning): boolean => id === "operator.workload-ready"
-
-const unreadyText = ({ id, message }: Warning): string => `a workload never became ready: ${message} [${id}]`
-
 const planText = ({ enumerated, enumeratedAlone, enumeratedTried, waitingEdits }: Campaign): string =>
   `${count(enumeratedTried)} of ${plural(enumerated, "enumerated fault")} tried, ` +
   `${count(enumeratedAlone)} of them alone` +
@@ -353,7 +349,7 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
     findings: waived.findings,
     undecided: [
       ...undecidedOf(checked, waived.findings, context),
-      ...waived.warnings.filter(isUnreadyWorkload).map(unreadyText),
+      ...waived.warnings.filter(isDoubtful).map(doubtfulText),
       ...uncheckedSamples(campaign, input)
     ],
     notChecked: [
@@ -364,7 +360,7 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
       ...baseline.first.notSimulated
     ],
     sentences: { held: heldSentence(campaign, doubts) },
-    warnings: [...doubts, ...waived.warnings.filter((one) => !isUnreadyWorkload(one))],
+    warnings: [...doubts, ...waived.warnings.filter((one) => !isDoubtful(one))],
     facts: [
       ...factsOf(checked, faults, context.isVerbose),
       ...(coverage ? [coverageFact(coverage, context.isVerbose)] : []),

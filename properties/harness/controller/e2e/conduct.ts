@@ -54,7 +54,8 @@ export class Conduct {
   }
 
   warn(id: string, message: string): void {
-    if (this.#warnings.size < warnings_max) this.#warnings.set(message, { id, message })
+    const isFirstOfId = !this.warnings.some((warning) => warning.id === id)
+    if (isFirstOfId || this.#warnings.size < warnings_max) this.#warnings.set(message, { id, message })
   }
 
   onLine(text: string): void {

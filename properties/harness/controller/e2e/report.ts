@@ -1,4 +1,5 @@
 /** Joins the result of a controller's own tests with the verdict of their session. */
+import { doubtfulText, isDoubtful } from "#properties/harness/controller/doubtful.ts"
 import { conductProperties } from "#properties/harness/controller/e2e/conduct.ts"
 import type { E2eFlags } from "#properties/harness/controller/e2e/flags.ts"
 import type { E2eInput } from "#properties/harness/controller/e2e/input.ts"
@@ -74,6 +75,9 @@ const factsOf = (concluding: Concluding): ReadonlyArray<Fact> => {
 export const e2eReport = (concluding: Concluding): Report => {
   const { flags, input, selection, session, test, tests } = concluding
   const { conduct, faults } = test
+  const warnings = [...knownSecrets.maskAll(conduct.warnings), ...session.warnings].filter(
+    ({ id }) => waiverFor(input, { id, objects: [] }) === undefined
+  )
   const whole: Session = {
     ...session,
     ...(faults && { faults: faults.counts }),
@@ -82,10 +86,8 @@ export const e2eReport = (concluding: Concluding): Report => {
       ...finding,
       waiver: waiverFor(input, { id: finding.property, objects: finding.objects })?.reason
     })),
-    warnings: [...knownSecrets.maskAll(conduct.warnings), ...session.warnings].filter(
-      ({ id }) => waiverFor(input, { id, objects: [] }) === undefined
-    ),
-    undecided: [...undecidedOf(concluding), ...session.undecided]
+    warnings: warnings.filter((warning) => !isDoubtful(warning)),
+    undecided: [...undecidedOf(concluding), ...warnings.filter(isDoubtful).map(doubtfulText), ...session.undecided]
   }
   const served = serveReport(whole, { ...selection, all: [...selection.all, ...conductProperties] }, flags.properties)
   // The exit code of interrupted tests says nothing about the controller.

@@ -231,12 +231,21 @@ describe("a controller", () => {
     expect(panic.findings[0].log[0]).toBe("panic: assignment to entry in nil map")
   })
 
-  it("gets only a warning for a panic that follows a default answer at once", async () => {
+  it("is inconclusive for a panic that follows a default answer at once", async () => {
     const atOnce = await check(scenario(), "--faults=none", "recover-after-call", "0s")
     expect(atOnce).toMatchObject({ findings: [], world: { name: "answers" } })
-    expect(JSON.stringify(atOnce.report.warnings)).toContain("after an answer that Plimsoll made up")
+    expect(atOnce.report.verdict).toBe("unknown")
+    expect(JSON.stringify(atOnce.undecided)).toContain("after an answer that Plimsoll made up")
     const later = await check(scenario(), "--faults=none", "recover-after-call", "1s")
     expect(later.findings).toMatchObject([{ id: "operator.no-panic" }])
+  })
+
+  it("is inconclusive for such a panic under its own tests too", async () => {
+    const manifests = written("secret.yaml", JSON.stringify(secret("first")))
+    const flags = ["-f", manifests, "--controller", `${probe} recover-after-call 0s`, "--out", join(directory, "e2e")]
+    const { status, stderr, stdout } = await inProcess("e2e", ...flags, "--json", "--", "sleep", "2")
+    expect(status, stdout + stderr).toBe(5)
+    expect(stdout).toContain("[operator.no-panic]")
   })
 
   it("is crashed at the creation of an object whose name it chooses at random", async () => {
