@@ -124,6 +124,27 @@ it("a hook's time limit counts simulated time, and a custom object provides its 
   expect((await inProcess("check", "-f", "chart", "--helm-timeout", "600", ...quickly)).status).toBe(0)
 })
 
+it("a scenario whose upgrade needs --force-conflicts is inconclusive, unless it accepts that", async () => {
+  const scenario = (replicas, accepted) =>
+    JSON.stringify({
+      manifests: "chart",
+      helm: true,
+      accepted,
+      steps: [{ scale: { target: "deployment/web", replicas } }, "apply"]
+    })
+  const web = workload("web")
+  enterFileTree({
+    ...chart({ web: JSON.stringify({ ...web, spec: { ...web.spec, replicas: 2 } }) }),
+    "conflict.yaml": scenario(3, []),
+    "accepted.yaml": scenario(3, [{ property: "step.forced-apply", object: "Deployment default/web" }]),
+    "unchanged.yaml": scenario(2, [])
+  })
+  const conflict = await inProcess("run", "conflict.yaml")
+  expect(conflict).toMatchObject({ status: 5, stdout: expect.stringContaining("--force-conflicts") })
+  expect((await inProcess("run", "accepted.yaml")).status).toBe(0)
+  expect((await inProcess("run", "unchanged.yaml")).status).toBe(0)
+})
+
 it("a test pod with a random name and a simulated webhook cause no warning", async () => {
   const test = `{apiVersion: v1, kind: Pod, metadata: {name: "test-{{ randAlpha 5 | lower }}",
     annotations: {helm.sh/hook: test} }, spec: {containers: [{name: main, image: shop,

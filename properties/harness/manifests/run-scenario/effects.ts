@@ -1,7 +1,9 @@
 /** Decides what it means for a scenario's verdict that a step did not happen, or had no effect. */
+import { isAccepted } from "#properties/application/accepted.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
 import { type Report, type SourceLine, sourceText } from "#properties/harness/engine/report/report.ts"
+import { forcedId } from "#properties/harness/engine/run/script/conflicts.ts"
 import type { Outcome } from "#properties/harness/manifests/application/trial.ts"
 import type { Scenario } from "#properties/harness/manifests/scenario.ts"
 import { lostEffects } from "#properties/harness/manifests/scenario/effects.ts"
@@ -23,6 +25,19 @@ const reasonsOfRuns = (outcomes: ReadonlyArray<Outcome>, { hasChanged }: Scenari
       if (!orders.some(({ message }) => reason.endsWith(message))) return [reason]
       return hasChanged ? [] : [`${reason}. This order no longer occurs; ${otherOrders}`]
     })
+}
+
+/** The scenario does not say whether its user passes --force-conflicts. Without that flag the step would fail. */
+const reasonsOfConflicts = (outcomes: ReadonlyArray<Outcome>, { checks }: Scenario): ReadonlyArray<string> => {
+  const forced = outcomes.flatMap(({ warnings }) => warnings).filter(({ id }) => id === forcedId)
+  const subjects = [...new Set(forced.map(({ subject }) => subject))]
+  return subjects
+    .filter((subject) => !isAccepted(checks.accepted ?? [], forcedId, subject))
+    .map(
+      (subject) =>
+        `${subject}: Helm's apply conflicts with an earlier step. If you pass --force-conflicts to Helm, ` +
+        `add { property: ${forcedId}, object: ${subject} } to accepted`
+    )
 }
 
 /** A fault must hit something in at least one run. Any other step needs an effect only if the scenario demands it. */
@@ -52,5 +67,6 @@ export const effectsOf = (outcomes: ReadonlyArray<Outcome>, scenario: Scenario):
     const message = `the saved order no longer occurs with the changed manifests: ${order.message}. ${otherOrders}`
     warnings.push({ id: "step.order-ruled-out", message, source: sourceOf(order.number) })
   }
+  undecided.push(...reasonsOfConflicts(outcomes, scenario))
   return { undecided: [...undecided, ...scenario.undecided, ...reasonsOfRuns(outcomes, scenario)], warnings }
 }

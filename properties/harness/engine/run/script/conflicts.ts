@@ -14,8 +14,10 @@ export const isConflictWithKubectl = (error: ApiError): boolean =>
   "status" in error &&
   error.status.details!.causes!.every(({ message }) => message?.includes(`with "${stepManager}"`))
 
+export const forcedId = "step.forced-apply"
+
 export const forcedWarning = (subject: string, conflict: ApiError): Warning => ({
-  id: "step.forced-apply",
+  id: forcedId,
   subject,
   message: `after an earlier step its apply needs --force-conflicts, which the run added: ${messageOf(conflict)}`
 })
