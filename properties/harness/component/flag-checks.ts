@@ -24,7 +24,8 @@ export const commandsIn = (words: ReadonlyArray<string>, replaced: Replaced): Ca
 
 /** Throws BadInput if a flag needs repeatable runs or counters. */
 export const refuseRealTime = (flags: ComponentFlags, whyReal: string): void => {
-  const key = (["from", "corpus", "coverPackages"] as const).find((name) => (flags[name]?.length ?? 0) > 0)
+  const list = (["from", "corpus", "coverPackages"] as const).find((name) => (flags[name]?.length ?? 0) > 0)
+  const key = flags.selfCheck ? "selfCheck" : list
   if (key === undefined) return
   throw new BadInput({ message: `${flagName(key)} needs virtual time, and the clock is real because ${whyReal}` })
 }

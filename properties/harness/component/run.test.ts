@@ -27,6 +27,7 @@ it.each([
   [["--without", "scheduler,controller-manager", "--", "--v=4"], "are for one adapter"],
   [["--without", "scheduler,controller-manager", "--", "true"], "needs two commands"],
   [["--without", "etcd", "--", "true"], "--without etcd needs virtual time"],
+  [["--without", "job", "--self-check", "--", "true"], "--self-check needs virtual time"],
   [["--without", "etcd", "--about", "preemption"], "--about does not apply to etcd"],
   [["--without", "etcd", "-f", "examples/scenario/app.yaml"], "-f takes a trace or a saved input"],
   [["--without", "job", "--require", "speed", "--", "true"], "--require speed: expected one of scores"],

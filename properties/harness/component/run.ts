@@ -35,7 +35,6 @@ import { temporaryDirectory } from "#properties/harness/engine/processes/tempora
 import { describeFileError } from "#properties/harness/engine/files/bad-input.ts"
 import { shardOf } from "#properties/harness/engine/mode/shard.ts"
 import { BadInput, createDirectory, probeDirectory } from "#properties/harness/engine/report/outcome.ts"
-import { warn } from "#properties/harness/engine/report/output-directory.ts"
 import type { Report } from "#properties/harness/engine/report/report.ts"
 import { componentNamed } from "#properties/harness/external/server/without.ts"
 import type { Property } from "#properties/framework/property.ts"
@@ -105,7 +104,6 @@ const planFor = (setup: Setup, program: Program, context: ModeContext): Effect.E
   Effect.gen(function* () {
     const { flags, given, modules, optional, replaced, seed, selected, shard, suite } = setup
     const clock = clockOf(program)
-    if (flags.selfCheck && clock === "real") warn("--self-check has no effect in real time")
     if (program.whyReal !== undefined) refuseRealTime(flags, program.whyReal)
     const commands = commandsIn(program.command, replaced)
     const older = yield* olderCommand(flags, program, context, adapterSource(setup))
