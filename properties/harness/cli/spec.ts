@@ -6,7 +6,7 @@ import { BadInput, version } from "#properties/harness/engine/report/outcome.ts"
 
 const flags = {
   out: Flag.String("out").pipe(Flag.withMetavar("DIR"),
-    Flag.withDescription("Write the files to this directory. An earlier export is replaced; other files are kept")),
+    Flag.withDescription("Write the files to this directory. Only unedited files of an earlier export are replaced")),
   json
 }
 

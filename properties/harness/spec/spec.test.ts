@@ -9,7 +9,7 @@ import { properties } from "#properties/all.ts"
 import { Structure } from "#properties/harness/engine/check/conformance/structure.ts"
 import { writeExport } from "#properties/harness/spec/spec-directory.ts"
 import { packageFile, version } from "#properties/harness/engine/package-files.ts"
-import { specFiles } from "#properties/harness/spec/spec.ts"
+import { checksumsPath, specFiles, withChecksums } from "#properties/harness/spec/spec.ts"
 import { sourceNotes } from "#properties/harness/spec/source-notes.ts"
 import { specification } from "#properties/harness/spec/specification.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
@@ -152,6 +152,17 @@ describe("the output directory", () => {
       .toThrow(`${path} exists and is not a file of an earlier export`)
     expect(listing(directory)).toEqual([path])
     expect(readFileSync(join(directory, path), "utf8")).toBe("{}")
+  })
+
+  it("keeps the files of an earlier export that the user has edited", () => {
+    const directory = join(root, "notes")
+    const exportOf = (...paths: Array<string>) =>
+      withChecksums(new Map([...exported(...paths, checksumsPath)].slice(0, -1)))
+    writeExport(directory, exportOf("data/edited.json", "data/old.json"))
+    writeFileSync(join(directory, "data/edited.json"), "mine")
+    expect(() => writeExport(directory, exportOf("data/edited.json"))).toThrow("or was edited")
+    expect(writeExport(directory, exportOf())).toEqual(["data/old.json"])
+    expect(readFileSync(join(directory, "data/edited.json"), "utf8")).toBe("mine")
   })
 
   it("is the only place where an edited index can remove a file", () => {

@@ -1,4 +1,5 @@
 /** The exported specification: every file that `plimsoll spec` writes. */
+import { hash } from "node:crypto"
 import { dataFiles, jsonText } from "#properties/harness/spec/data-files.ts"
 import { siteFiles } from "#properties/harness/spec/site.ts"
 import { specification } from "#properties/harness/spec/specification.ts"
@@ -7,6 +8,16 @@ import { formatVersion } from "#traces/format.ts"
 /** The version of the files' layout and shape. docs/reference/specification.md says when it is raised. */
 export const specFormat = 1
 export const indexPath = "data/index.json"
+export const checksumsPath = "data/checksums.sha256"
+
+/** The line of `sha256sum` for a file. */
+export const checksumLine = (path: string, text: string): string => `${hash("sha256", text)}  ${path}`
+
+/** Adds the file that shows which files a user has edited. It is last, so an interrupted export has the old one. */
+export const withChecksums = (files: ReadonlyMap<string, string>): ReadonlyMap<string, string> => {
+  const lines = Array.from(files, ([path, text]) => `${checksumLine(path, text)}\n`)
+  return new Map([...files, [checksumsPath, lines.join("")]])
+}
 
 /** The text of each file, by its path from the output directory. The index comes first, and lists the others. */
 export const specFiles = (): ReadonlyMap<string, string> => {
@@ -15,6 +26,6 @@ export const specFiles = (): ReadonlyMap<string, string> => {
   const olderNames = Object.fromEntries(collected.decisions.flatMap(({ aliases, name }) =>
     aliases.map((alias) => [alias, name])))
   const index = { plimsoll: "specification", format: specFormat, version: collected.version,
-    traceFormat: formatVersion, files: [...files.keys()].toSorted(), olderNames }
-  return new Map([[indexPath, jsonText(index)], ...files])
+    traceFormat: formatVersion, files: [...files.keys(), checksumsPath].toSorted(), olderNames }
+  return withChecksums(new Map([[indexPath, jsonText(index)], ...files]))
 }
