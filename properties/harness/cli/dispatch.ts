@@ -1,4 +1,5 @@
 /** Runs a command that gives a verdict: selects its mode, runs it, and publishes its report. */
+import { existsSync } from "node:fs"
 import { resolve } from "node:path"
 import { Effect, type Scope } from "effect"
 import { Command } from "effect/cli"
@@ -18,7 +19,7 @@ import { lazyStopSignal } from "#properties/harness/engine/processes/signals.ts"
 import { checkLimit } from "#properties/harness/engine/files/run-limits.ts"
 import { commandText } from "#properties/harness/engine/report/command-text.ts"
 import { removeEarlierVerdicts } from "#properties/harness/engine/report/destinations.ts"
-import { probeDirectory, probeFile } from "#properties/harness/engine/report/outcome.ts"
+import { BadInput, probeDirectory, probeFile } from "#properties/harness/engine/report/outcome.ts"
 import { Progress } from "#properties/harness/engine/report/progress.ts"
 import { listed, type Report } from "#properties/harness/engine/report/report.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
@@ -83,8 +84,14 @@ const runMode = async (command: VerdictCommand, typed: Given, stop: () => AbortS
   for (const warning of checkForeignFlags(mode, command.modes, given)) warn(warning)
   const flags = valuesOf(mode.flags, given)
   checkLimit("jobs", Number(flags["jobs"] ?? 1), "--jobs")
+  const inputs = Object.entries(flags)
+    .flatMap(([key, value]) => (key in reportFlags ? [] : value))
+    .filter((value) => typeof value === "string")
   for (const file of [options.junit, options.sarif, options.markdown]) {
     if (file === undefined) continue
+    if (existsSync(file) && inputs.some((input) => resolve(input) === resolve(file))) {
+      throw new BadInput({ message: `${file} is an input of this command; name another file for the report` })
+    }
     if (isBelow(resolve(file), resolve(options.out))) probeDirectory(options.out)
     probeFile(file)
   }
@@ -92,9 +99,6 @@ const runMode = async (command: VerdictCommand, typed: Given, stop: () => AbortS
   passVariables([flags["env"] ?? []].flat().map(String))
 
   const owner = `${mode.name} ${given[command.filesKey ?? ""] ?? ""}`.trimEnd()
-  const inputs = Object.values(flags)
-    .flat()
-    .filter((value) => typeof value === "string")
   const out = new OutputDirectory(options.out, owner, inputs)
   out.keepsSecretValues = flags["secretValues"] === true
   out.retireEarlier()

@@ -18,3 +18,11 @@ it("a directory that exists gets no .gitignore, and keeps its own", async () => 
   expect([existsSync("index.html"), existsSync(".gitignore")]).toEqual([true, false])
   expect(readFileSync("mine/.gitignore", "utf8")).toBe("*.log")
 })
+
+it("a report replaces an earlier one, but no input", async () => {
+  enterFileTree({ "s.yaml": scenario, "summary.md": "an earlier summary" })
+  expect((await inProcess("run", "s.yaml", "--markdown", "./s.yaml")).status).toBe(64)
+  expect(readFileSync("s.yaml", "utf8")).toBe(scenario)
+  await inProcess("run", "s.yaml", "--markdown", "summary.md")
+  expect(readFileSync("summary.md", "utf8")).toContain("## Plimsoll")
+})
