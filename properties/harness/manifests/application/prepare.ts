@@ -3,7 +3,7 @@ import { isIPv4 } from "node:net"
 import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import { isDefinition, isSimulated, locate, type Located } from "#model/kinds/catalogue.ts"
 import { notSimulated } from "#model/objects/not-simulated.ts"
-import { validateProgramAnnotations } from "#model/objects/programs/settings.ts"
+import { ProgramSettings, validateProgramAnnotations } from "#model/objects/programs/settings.ts"
 import { rivalAutoscalers, withCustomWorkloads } from "#properties/harness/manifests/application/custom-workloads.ts"
 import {
   withAssumedBindings,
@@ -115,9 +115,21 @@ export const placed = (object: ManifestObject, isNamespaced: boolean, fallback =
   } as ManifestObject)
 }
 
+/** "plimsoll/SETTING", or "plimsoll/SETTING.CONTAINER". */
+const isProgramAnnotation = (key: string): boolean =>
+  Object.keys(ProgramSettings.fields).some((setting) => key.split(".")[0] === `plimsoll/${setting}`)
+
 export const checkAnnotations = ({ file, lineOf, object }: Manifest): void => {
   const found = templateOf(object)
   if (found === undefined) return
+  // A chart's common annotations are on both the workload and its pods.
+  const misplaced = Object.keys(object.metadata.annotations ?? {}).find(
+    (key) => isProgramAnnotation(key) && !Object.hasOwn(Object(fieldOf(found.template, "metadata.annotations")), key)
+  )
+  if (misplaced !== undefined) {
+    const message = `annotation ${misplaced} has no effect here; move it to ${found.path}.metadata.annotations`
+    throw new BadInput({ message: `${file}:${lineOf(`metadata.annotations[${misplaced}]`)}: ${message}` })
+  }
   const isOfObject = (key: string): boolean =>
     found.path === "" && (key.startsWith(waiverPrefix) || key === releaseKey || key === settingsKey)
   const problem = unlessMalformed(() => validateProgramAnnotations(found.template), []).find(
