@@ -10,6 +10,7 @@ import type { Case } from "#properties/framework/expectations/cases.ts"
 import type { Expression } from "#properties/framework/expectations/cel.ts"
 import { readsOf } from "#properties/framework/expectations/read-values.ts"
 import { type History, isChange } from "#properties/framework/history.ts"
+import { isByKubectl } from "#properties/framework/history/clients.ts"
 
 /** An object of this age has had its time to start. */
 export const starting_ms = 5 * 60_000 // ASSUMED: an image pull and a slow start.
@@ -86,7 +87,7 @@ export class StartUp {
 
   /** `changed` is the case that the event has changed. Returns a case that violates the expectation now. */
   onEvent(line: Line, changed: Case | undefined): Case | undefined {
-    const replaced = this.#replacedWhileFalse(line)
+    const replaced = this.#replacedWhileFalse(line) ?? (changed && this.#madeTrueOtherwise(line, changed))
     if (line.event.type === "object.deleted") {
       this.#waiting.delete(line.entity)
       this.#started.delete(line.entity)
@@ -115,6 +116,16 @@ export class StartUp {
     if (!latest.objects.some(({ metadata }) => metadata.uid === uid)) return undefined
     const isOld = this.#deployment !== "running" && line.at_ms - created_ms >= starting_ms
     return isOld || (this.#isOfEachObject && !this.#readsStatus(latest)) ? latest : undefined
+  }
+
+  /** The expression was not waiting for a start if a user's edit makes it true, or the end of a started pod. */
+  #madeTrueOtherwise(line: Line, changed: Case): Case | undefined {
+    const { entity, event } = line
+    const before = this.#waiting.get(this.#expression.isOverSet ? setKey : entity)?.latest
+    if (before === undefined || before.isTrue || !changed.isTrue) return undefined
+    if (event.type === "object.updated" && isByKubectl(line) && this.#deployment !== "running") return before
+    const member = before.objects.find(({ metadata }) => metadata.uid === entity)
+    return this.#isOfEachObject && member?.kind === "Pod" && isActive(member) && isReady(member) ? before : undefined
   }
 
   #falsified(latest: Case, { at_ms, event }: Line): Case | undefined {
