@@ -45,10 +45,15 @@ const readsStandIn = (source: string, secret: ApiObject): boolean => {
 
 /** Returns a test that says why the expression cannot be decided for an object, if it may read a replaced value. */
 export const hiddenValueTest = (source: string): ((object: ApiObject) => string | undefined) => {
-  const fields = [...(readsData(source) ? ["data", "binaryData"] : []), ...(readsEnv(source) ? ["spec"] : [])]
+  const isOpen = readsAnyField.test(source)
+  const fields = [
+    ...(isOpen || readsData(source) ? ["data", "binaryData"] : []),
+    ...(readsEnv(source) || (isOpen && /\benv\b/.test(source)) ? ["spec"] : []),
+    ...(/last-applied|annotations\[[a-z]/.test(source) ? ["metadata"] : [])
+  ]
   return (object) => {
     if (object.kind === "Secret") return readsStandIn(source, object) ? secretReadText(object) : undefined
     if (!fields.some((field) => hasReplacedValue(Reflect.get(object, field)))) return undefined
-    return `it reads a hidden value of ${nameOf(object)}; record with --keep-contents`
+    return `it reads a hidden value of ${nameOf(object)}; --keep-contents keeps the values`
   }
 }

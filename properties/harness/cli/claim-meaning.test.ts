@@ -122,6 +122,27 @@ describe("an `always` expectation", () => {
     expect(await verdictOf({ expectation, steps })).toMatch(/^Violated: Safety violation: expect\.claim\n/)
   })
 
+  it("is violated by a later object that the user corrects", async () => {
+    const settings = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "c" }, data: { level: "debug" } }
+    const expectation = { select: { kind: "ConfigMap", name: "c" }, always: 'object.data.level != "debug"' }
+    const correct = { patch: { target: "configmap/c", patch: { data: { level: "info" } } } }
+    const steps = [{ apply: settings }, { advance: "20s" }, correct]
+    expect(await verdictOf({ expectation, steps })).toMatch(/^Violated/)
+  })
+
+  it("is violated by pods that run together only briefly", async () => {
+    const job = (parallelism) => {
+      const { jobTemplate } = cronJob("", ["sleep", "10"]).spec
+      const spec = { ...jobTemplate.spec, parallelism, completions: 4 }
+      return { apiVersion: "batch/v1", kind: "Job", metadata: { name: "j" }, spec }
+    }
+    const expectation = ofPods('size(objects.filter(p, p.status.phase != "Succeeded")) <= 2')
+    const steps = [{ advance: "2m" }]
+    expect(await verdictOf({ expectation, steps: [{ apply: job(4) }, ...steps] })).toMatch(/^Violated/)
+    expect(await verdictOf({ expectation, manifests: [job(4)], steps })).toMatch(/^Violated/)
+    expect(await verdictOf({ expectation, manifests: [job(2)], steps })).toBe("held")
+  })
+
   it.each([
     ["Deployment", ofDeployment("object.status.unavailableReplicas == 0")],
     ["StatefulSet", ofPods("objects.all(p, ready(p))")],
@@ -189,6 +210,10 @@ it("fast-check skips an input of `holds` that has no case, and fails if no input
     })
   expect(checked([inputs[1]])).toMatchObject({ failed: false, numSkips: 1 })
   expect(checked([inputs[0]])).toMatchObject({ failed: true, numRuns: 0 })
+})
+
+it("`holds` refuses properties of which it can check none", () => {
+  expect(() => holds([sometimes({ ...about, while: () => true })])).toThrow(/check\(\)/)
 })
 
 it("`check -f` deletes the pod of a stuck StatefulSet only for its own properties", async () => {

@@ -25,12 +25,15 @@ describe("the search", () => {
     const { json, module } = await check("false.ts", "1500")
     const { findings } = json.report
     expect(findings.map(({ property }) => property)).toHaveLength(8)
+    // A race of the search's simple control plane may not recur under `run`, and then has only its trace.
+    expect(findings.filter(({ scenario }) => scenario === undefined).length).toBeLessThanOrEqual(1)
     for (const { message, property, scenario, steps, trace } of findings) {
       expect(steps.length, property).toBeLessThanOrEqual(8)
       expect(steps.join("\n"), property).toContain("apply")
+      expect((await inProcess("replay", trace, "--properties", module)).stdout, property).toContain("byte for byte")
+      if (scenario === undefined) continue
       const ran = JSON.parse((await inProcess("run", scenario, "--json", "--out", newDirectory())).stdout)
       expect(ran.report.findings, property).toMatchObject([{ property, message }])
-      expect((await inProcess("replay", trace, "--properties", module)).stdout, property).toContain("byte for byte")
     }
   })
 

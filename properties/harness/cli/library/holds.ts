@@ -68,6 +68,9 @@ export const holds = (
   option.validateOptions("holds()", options, holdsOptions)
   const parts = options.parts && { parts: currentParts(options.parts) }
   const checked = properties.map(identified)
+  if (checked.length > 0 && checked.every(({ kind }) => kind === "sometimes")) {
+    throw new TypeError("holds(): one run cannot decide a sometimes property; give it to check()")
+  }
   // The deadlines of the built-in properties, and a planted bug, need the phases of an ordinary run.
   const isUsersOnly = !checked.some(isBuiltIn) && Object.keys(options).length === 0
   const aim = isUsersOnly ? checked : []

@@ -24,8 +24,10 @@ export interface ScenarioOptions {
   readonly properties?: ReadonlyArray<UserProperty>
   /** Also check Kubernetes' own properties and the charts. */
   readonly allProperties?: boolean
-  /** Keep the values of Secrets instead of stand-ins (default: true with `properties`). */
+  /** Keep the values of Secrets instead of stand-ins (default: false). */
   readonly secretValues?: boolean
+  /** Keep the values of ConfigMaps and `env` in a snapshot and in exported objects (default: false). */
+  readonly keepContents?: boolean
   /** The directory for the trace of a violation (default: "plimsoll-out"). */
   readonly out?: string
 }
@@ -43,6 +45,7 @@ const optionTypes: option.OptionTypes<ScenarioOptions> = {
   properties: option.propertyList,
   allProperties: option.boolean,
   secretValues: option.boolean,
+  keepContents: option.boolean,
   out: option.text
 }
 
@@ -80,11 +83,14 @@ export const testScenario = async (
   const { allProperties = false, out = "plimsoll-out", secretValues = false, seed, seeds = 1 } = options
   const own = options.properties?.map((property, index) => validated(property, `properties[${index}]`))
   const source = given instanceof URL ? fileURLToPath(given) : given
+  const { keepContents = false } = options
+  const loading = { allProperties, keepContents, secretValues }
   const written = typeof source === "string"
-    ? await loadScenario(scenarioDocument(source), dirname(source), { allProperties, secretValues })
-    : await loadScenario(fromObject(source), ".", { allProperties, secretValues })
+    ? await loadScenario(scenarioDocument(source), dirname(source), loading)
+    : await loadScenario(fromObject(source), ".", loading)
   const needsValues = written.invocations.size > 0
-  const scenario = withStandIns(written, { keepsValues: secretValues, needsValues, files: written.modules })
+  const kept = { keepsValues: secretValues, keepsContents: keepContents }
+  const scenario = withStandIns(written, { ...kept, needsValues, files: written.modules })
   const directory = new OutputDirectory(out, "scenario()")
   directory.keepsSecretValues = secretValues
   const played = await playScenario(scenario, { seed, seeds, out: directory, properties: own })
