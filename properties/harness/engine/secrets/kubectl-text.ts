@@ -37,6 +37,10 @@ const notePrinted = (output: string): void => {
   for (const document of parseAllDocuments(output)) if (document.errors.length === 0) knownSecrets.add(document.toJS())
 }
 
+/** An error of kubectl's YAML parser that has no line number quotes the file, which may be a Secret. */
+export const withoutQuotedYaml = (output: string): string =>
+  output.replace(/(error converting YAML to JSON: )(?!yaml: line \d).*/g, `$1${hidden}`)
+
 /** Call it after the last step, because an earlier step may print a value that only a later one sends. */
 export const withoutSecretArguments = (step: StepOf<"kubectl">): StepOf<"kubectl"> => {
   const command = withoutValues(step.command)

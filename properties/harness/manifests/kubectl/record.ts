@@ -13,6 +13,7 @@ import { executablePath } from "#properties/harness/engine/processes/executable.
 import { temporaryDirectory, temporaryFile } from "#properties/harness/engine/processes/temporary-directory.ts"
 import { isMutation } from "#properties/harness/engine/run/script/kubectl.ts"
 import { timeText } from "#properties/harness/engine/run/script/narration.ts"
+import { withoutQuotedYaml } from "#properties/harness/engine/secrets/kubectl-text.ts"
 import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
 import type { ClientNotes } from "#properties/harness/external/server/client-notes.ts"
 import { kubeconfigOf } from "#properties/harness/external/server/kubeconfig.ts"
@@ -22,6 +23,7 @@ import { Conversation, type End } from "#properties/harness/manifests/kubectl/co
 import type { Invocation } from "#properties/harness/manifests/kubectl/invocation.ts"
 import { PausedRun } from "#properties/harness/manifests/kubectl/paused-run.ts"
 import { checkCommittedPods } from "#properties/harness/manifests/kubectl/pod-limit.ts"
+import { omittedObjectIn } from "#properties/harness/manifests/kubectl/omitted-objects.ts"
 import { startKubectl } from "#properties/harness/manifests/kubectl/process.ts"
 import type { Scenario } from "#properties/harness/manifests/scenario.ts"
 import { scenarioTime_max_h } from "#properties/harness/manifests/scenario/limits.ts"
@@ -167,10 +169,10 @@ const recordSteps = (
       })
       const result = yield* runCommand(invocation, conversation, endpoint, { refusals, customNames }, signal)
       if (signal?.aborted === true) break
-      const doubt = doubtOf(invocation, result)
+      const doubt = doubtOf(invocation, result) ?? (result.cause === "cluster" ? omittedObjectIn(refusals) : undefined)
       if (doubt !== undefined) return { input: recorded, undecided: placed(number, doubt) }
       if (result.cause === "command") {
-        const printed = quoted(result.output.trimEnd().slice(-keptOutput_max))
+        const printed = quoted(withoutQuotedYaml(result.output).trimEnd().slice(-keptOutput_max))
         return yield* badStep(number, `the cluster did not cause this failure: kubectl exited with code 1${printed}`)
       }
       const recording = recordingOf(invocation, result, run)
