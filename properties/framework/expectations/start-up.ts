@@ -76,6 +76,8 @@ export class StartUp {
   /** By uid, or `setKey`. */
   readonly #waiting = new Map<string, Waiting>()
   readonly #started = new Set<string>()
+  /** The uids of the pods that have been ready before the current event. */
+  readonly #startedPods = new Set<string>()
   #deployment: "running" | "ended" | undefined
   #polled_ms = -Infinity
 
@@ -91,6 +93,9 @@ export class StartUp {
     if (line.event.type === "object.deleted") {
       this.#waiting.delete(line.entity)
       this.#started.delete(line.entity)
+      this.#startedPods.delete(line.entity)
+    } else if (isChange(line.event) && line.event.object.kind === "Pod" && isReady(line.event.object)) {
+      this.#startedPods.add(line.entity)
     }
     const falsified = changed && this.#falsified(changed, line)
     return replaced ?? falsified ?? this.#startedWhileFalse(line)
@@ -124,8 +129,7 @@ export class StartUp {
     const before = this.#waiting.get(this.#expression.isOverSet ? setKey : entity)?.latest
     if (before === undefined || before.isTrue || !changed.isTrue) return undefined
     if (event.type === "object.updated" && isByKubectl(line) && this.#deployment !== "running") return before
-    const member = before.objects.find(({ metadata }) => metadata.uid === entity)
-    return this.#isOfEachObject && member?.kind === "Pod" && isActive(member) && isReady(member) ? before : undefined
+    return this.#isOfEachObject && this.#startedPods.has(entity) ? before : undefined
   }
 
   #falsified(latest: Case, { at_ms, event }: Line): Case | undefined {

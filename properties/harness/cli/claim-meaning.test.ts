@@ -136,7 +136,7 @@ describe("an `always` expectation", () => {
       const spec = { ...jobTemplate.spec, parallelism, completions: 4 }
       return { apiVersion: "batch/v1", kind: "Job", metadata: { name: "j" }, spec }
     }
-    const expectation = ofPods('size(objects.filter(p, p.status.phase != "Succeeded")) <= 2')
+    const expectation = ofPods('size(objects.filter(p, p.status.phase in ["Pending", "Running"])) <= 2')
     const steps = [{ advance: "2m" }]
     expect(await verdictOf({ expectation, steps: [{ apply: job(4) }, ...steps] })).toMatch(/^Violated/)
     expect(await verdictOf({ expectation, manifests: [job(4)], steps })).toMatch(/^Violated/)

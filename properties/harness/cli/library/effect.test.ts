@@ -191,7 +191,7 @@ it("starts without manifests, and keeps a Secret's value out of the report", asy
   const error = await failureOf((cluster) => cluster.create("secrets", secret)[Symbol.iterator](), options)
   const { trace } = error.findings[0]
   expect(error.message).not.toContain("Zq7-value-93")
-  expect(readFileSync(trace, "utf8")).toContain("Zq7-value-93")
+  expect(readFileSync(trace, "utf8")).not.toContain("Zq7-value-93")
   expect(statSync(trace).mode & 0o077).toBe(0)
 })
 
