@@ -4,6 +4,7 @@ import { version } from "#properties/harness/engine/package-files.ts"
 import { campaignPage } from "#properties/harness/engine/pages/campaign-page.ts"
 import { statusOf } from "#properties/harness/engine/report/claims.ts"
 import type { Verdict } from "#properties/harness/engine/report/outcome.ts"
+import { withoutQuotedContents } from "#properties/harness/engine/report/page-contents.ts"
 import { type Claim, type Concluded, type Finding, optionalRow } from "#properties/harness/engine/report/report.ts"
 import { requirementRows } from "#properties/harness/engine/report/requirement-rows.ts"
 import { findingRows, limited, summaryRows } from "#properties/harness/engine/report/summary.ts"
@@ -20,14 +21,16 @@ const toneOf = (verdict: Verdict): CampaignData["verdict"]["tone"] => {
 
 const failureOf = (finding: Finding, out: string): Failure => {
   const { kind, message, page, property, replay, runs, says, scenario, steps, trace } = finding
+  const facts = [
+    ...requirementRows(finding.requirements),
+    ...findingRows(finding),
+    ...optionalRow("Scenario", scenario)
+  ]
   return {
     id: property,
     heading: violationHeadings[kind],
-    says,
-    message,
     runs,
-    facts: [...requirementRows(finding.requirements), ...findingRows(finding), ...optionalRow("Scenario", scenario)],
-    steps: limited(steps, steps_max, false),
+    ...withoutQuotedContents({ says, message, facts, steps: limited(steps, steps_max, false) }),
     trace: traceLink(out, trace, page),
     replayCommand: replay
   }
@@ -48,7 +51,8 @@ const propertiesOf = ({ report }: Concluded): ReadonlyArray<CountedProperty> => 
     const { exempted, id, kind, premises, says } = claim
     if (kind === "chart") continue
     const status = shownStatusOf(claim, report.findings)
-    properties.push({ id, says, kind: kind === "history" ? "always" : kind, status, count: premises, exempted })
+    const shownKind = kind === "history" ? "always" : kind
+    properties.push({ id, says: withoutQuotedContents(says), kind: shownKind, status, count: premises, exempted })
   }
   for (const { id, kind, says } of report.unselected ?? [])
     properties.push({ id, says, kind, status: "skipped", exempted: {} })
@@ -72,13 +76,15 @@ export const indexPageOf = (concluded: Concluded, out: string): string => {
     charts,
     faults,
     operations,
-    verdict: { word: verdictWords[verdict], sentence, tone: toneOf(verdict) },
+    verdict: { word: verdictWords[verdict], sentence: withoutQuotedContents(sentence), tone: toneOf(verdict) },
     // The known defects have a section of their own.
-    facts: summaryRows({ ...concluded, report: { ...report, opening, knownDefects: [] } }, false),
+    facts: withoutQuotedContents(
+      summaryRows({ ...concluded, report: { ...report, opening, knownDefects: [] } }, false)
+    ),
     failures: violations.map((finding) => failureOf(finding, out)),
     resilience: report.resilience,
     forecast,
-    upgrade: report.upgrade,
+    upgrade: withoutQuotedContents(report.upgrade),
     properties: propertiesOf(concluded),
     knownDefects: report.knownDefects ?? []
   })

@@ -128,6 +128,14 @@ it("a page hides the values of ConfigMaps and env, unless --keep-contents is giv
   expect((await search("run", scenario, "--keep-contents")).places).toContain("s-seed-1.html")
 })
 
+it("the index hides the value of a ConfigMap that a failed step quotes", async () => {
+  const settings = "{apiVersion: v1, kind: ConfigMap, metadata: {name: a}, data: {a: canary-map}}"
+  const steps = [`apply: {manifests: [${settings}]}`, `expect: {target: configmap/a, that: 'object.data.a == "b"'}`]
+  const { places, status } = await search("run", scenarioWith(steps.join("\n- ")))
+  expect([status, places.filter((place) => place.endsWith(".html"))]).toEqual([1, []])
+  expect((await search("run", scenarioWith(steps.join("\n- ")), "--keep-contents")).places).toContain("index.html")
+})
+
 it.each([
   "--all",
   "--why --all",

@@ -35,3 +35,14 @@ it("masks an ordinary word only in the text of a user's program", () => {
     env: [{ value: "(hidden)" }]
   })
 })
+
+it.each([
+  ["Go's JSON", String.raw`"db://a:pass-1\u0026b=\"it's\""`],
+  ["Go's JSON inside JSON", String.raw`"db://a:pass-1\\u0026b=\\\"it's\\\""`],
+  ["the single quotes of YAML", `'db://a:pass-1&b="it''s"'`],
+  ["the single quotes of a shell", String.raw`'db://a:pass-1&b="it'\''s"'`]
+])("masks a value in %s", (_, quoted) => {
+  const secrets = new KnownSecrets()
+  secrets.addValue(`db://a:pass-1&b="it's"`)
+  expect(secrets.mask(quoted)).not.toContain("pass-1")
+})

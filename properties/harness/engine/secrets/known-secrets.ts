@@ -19,13 +19,27 @@ const cutLine_min = 200
 /** True of a value that does not occur by chance, unlike "admin" or "5432". */
 const isDistinctive = (value: string): boolean => value.length >= 8 && !/^[A-Z]?[a-z]{1,14}$/.test(value)
 
-/** The ways in which programs print a value: as text, in base64, in a JSON string, line by line, as Go's bytes. */
+const inJson = (text: string): string => JSON.stringify(text).slice(1, -1)
+
+/** Go's encoding/json also escapes the characters of HTML. */
+const inGoJson = (text: string): string =>
+  inJson(text).replace(/[<>&]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`)
+
+/** An annotation with a manifest is JSON inside a string, which kubectl may print as JSON again. */
+const quotedFormsOf = (text: string): ReadonlyArray<string> => [
+  ...[text, inJson(text), inGoJson(text)].flatMap((form) => [inJson(form), inGoJson(form)]),
+  // Inside single quotes, in YAML and in a shell.
+  text.replaceAll("'", "''"),
+  text.replaceAll("'", "'\\''")
+]
+
+/** The ways in which programs print a value: as text, in base64, in quotes, line by line, as Go's bytes. */
 const formsOf = (bytes: Buffer): ReadonlyArray<string> => {
   const text = bytes.toString().trim()
   return [
     text,
     bytes.toString("base64"),
-    JSON.stringify(text).slice(1, -1),
+    ...quotedFormsOf(text),
     ...text.split(/\r?\n/).filter((line) => line.length >= 16),
     ...(bytes.length >= length_min && bytes.length <= 4_096 ? [bytes.join(" ")] : [])
   ]

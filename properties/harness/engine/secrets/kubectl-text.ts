@@ -31,13 +31,20 @@ const withoutValues = (command: string): string => {
     .join(" ")
 }
 
+/** The values of the words KEY=VALUE, in a command that sets variables or a ConfigMap's keys. */
+export const assignedValuesIn = (command: string): ReadonlyArray<string> => {
+  if (!/--from-literal|--env\b|\bset env\b/.test(command)) return []
+  const words = (command.match(word) ?? []).map((one) => unquoted(one).replace(/^--(?:from-literal|env)=/, ""))
+  return words.flatMap((one) => /^\w[^=]*=(.+)$/s.exec(one)?.[1] ?? [])
+}
+
 /** kubectl may print a Secret that it never sends. */
 const notePrinted = (output: string): void => {
   if (!/kind"?: "?Secret\b/.test(output)) return
   for (const document of parseAllDocuments(output)) if (document.errors.length === 0) knownSecrets.add(document.toJS())
 }
 
-/** An error of kubectl's YAML parser that has no line number quotes the file, which may be a Secret. */
+/** An error of kubectl's or Helm's YAML parser that has no line number quotes the file, which may be a Secret. */
 export const withoutQuotedYaml = (output: string): string =>
   output.replace(/(error converting YAML to JSON: )(?!yaml: line \d).*/g, `$1${hidden}`)
 

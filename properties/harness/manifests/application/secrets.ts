@@ -1,6 +1,7 @@
 /** Gives the Secrets of an application stand-ins before it runs, so that no file of the run holds their values. */
 import type { Script, ScriptObject, Step } from "#model/events/steps.ts"
 import type { Prepared } from "#properties/harness/manifests/application/prepare.ts"
+import { noteContents } from "#properties/harness/engine/report/page-contents.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
 import { KnownSecrets, knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
@@ -57,6 +58,7 @@ export const withStandIns = <T extends Given>(
   { files, keepsContents = false, keepsValues, needsValues = false, standIns = new StandIns() }: SecretOptions
 ): T => {
   const { application, checks, manifests, steps } = given
+  noteContents([application.objects, steps])
   const withoutContents = contentsHider(given, { files, keepsContents, keepsValues, needsValues, standIns })
   const replacedValues = new KnownSecrets()
   const subjects = new Set<string>()

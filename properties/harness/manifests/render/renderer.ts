@@ -6,6 +6,7 @@ import { join } from "node:path"
 import { BadInput, describeFileError, errorCode } from "#properties/harness/engine/files/bad-input.ts"
 import { inputLimits, overLimit } from "#properties/harness/engine/files/limits.ts"
 import { withSchemaRemedy } from "#properties/harness/manifests/render/remote-schema.ts"
+import { withoutQuotedYaml } from "#properties/harness/engine/secrets/kubectl-text.ts"
 
 const timeout_minutes = 5
 
@@ -55,7 +56,8 @@ export const outputOf = (
     })
   )
   if (error === undefined && status === 0) return stdout
-  const failure = (cause: string): BadInput => new BadInput({ message: `${program} cannot render ${path}: ${cause}` })
+  const failure = (cause: string): BadInput =>
+    new BadInput({ message: `${program} cannot render ${path}: ${withoutQuotedYaml(cause)}` })
   if (error === undefined)
     throw failure(withSchemaRemedy(withoutLog(stderr)) || `it ended with ${signal ?? `exit code ${status}`}`)
   if (errorCode(error) === "ENOENT") return undefined
