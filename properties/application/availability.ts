@@ -3,6 +3,7 @@ import type { Line } from "#model/events.ts"
 import type { Step } from "#model/events/steps.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { Request } from "#properties/application/requests/request-log.ts"
+import { UncalledPaths } from "#properties/application/requests/uncalled.ts"
 import { ApplicationState, type Workload } from "#properties/application/state.ts"
 import { podsReachedBy, reachesApplication } from "#properties/application/step-reach.ts"
 import { isChange } from "#properties/framework/history.ts"
@@ -42,6 +43,7 @@ const none: ReadonlyArray<Harm> = []
 /** The measurement of a workload begins with the first disruptive step at which it has a ready replica. */
 export class Availability {
   readonly state = new ApplicationState()
+  readonly uncalled = new UncalledPaths(this.state.network)
   /** By subject, such as "Deployment shop/web". */
   readonly replicas = new Map<string, Replicas>()
   /** The steps that had something to act on. */
@@ -70,6 +72,7 @@ export class Availability {
       for (const pod of podsReachedBy(event.step, state) ?? []) this.reached.add(nameOf(state.rootOf(pod)))
     }
     if (!this.#isMeasuring) return none
+    if (!this.#isHealed) this.uncalled.onEvent(line)
     if (isChange(event)) {
       const object = event.object as ApiObject
       // The workloads of a custom object are meant to go with it.

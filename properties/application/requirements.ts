@@ -23,13 +23,15 @@ interface Requirement {
   readonly make: (measured: Availability, counts: (subject: string) => boolean) =>
     (line: Line, harms: ReadonlyArray<Harm>) => MonitorResult
   readonly whyUnexercised: (measured: Availability) => string | undefined
+  readonly whyUndecided?: (measured: Availability, counts: (subject: string) => boolean) => string | undefined
 }
 
-const requirement = ({ id, make, says, whyUnexercised }: Requirement): Accepting => (accepted, mayMiss) => {
+const requirement = (given: Requirement): Accepting => (accepted, mayMiss) => {
+  const { id, make, says, whyUndecided, whyUnexercised } = given
   const runs = new WeakMap<History, Availability>()
+  const counts = (subject: string): boolean => !isAccepted(accepted, id, subject)
   const property = always(id, says, [], (history) => {
     const measured = new Availability()
-    const counts = (subject: string): boolean => !isAccepted(accepted, id, subject)
     const monitor = make(measured, counts)
     runs.set(history, measured)
     return (line: Line) => {
@@ -39,7 +41,11 @@ const requirement = ({ id, make, says, whyUnexercised }: Requirement): Accepting
   }, events)
   const reasonOf = (measured: Availability): string =>
     (mayMiss ? whyNoEffect(measured) : undefined) ?? whyUnexercised(measured) ?? "no disruptive step ended"
-  return { ...property, whyUnexercised: (history) => reasonOf(runs.get(history)!) }
+  return {
+    ...property,
+    whyUnexercised: (history) => reasonOf(runs.get(history)!),
+    whyUndecided: (history) => whyUndecided?.(runs.get(history)!, counts)
+  }
 }
 
 /** Each measured workload is one case for each step. */
@@ -82,6 +88,10 @@ const noFailedRequests = requirement({
   id: "app.no-failed-requests",
   says: "every request to a Service succeeds",
   whyUnexercised: whyNoRequests,
+  whyUndecided: ({ uncalled }, counts) => {
+    const found = uncalled.found.find(({ subject }) => counts(subject))
+    return found && `no client called ${found.subject} throughout, because ${found.why}; if that is intended, waive it`
+  },
   make: (measured) => ({ event }, harms) => {
     const harm = harms.find(({ type }) => type === "request")
     if (harm?.request !== undefined) {

@@ -56,11 +56,15 @@ export const addedWaits = (sum: PausedWait | undefined, more: PausedWait): Pause
 export class Cases {
   readonly #paused = new Map<string, PausedWait>()
   readonly #reasons = new Map<string, string>()
+  /** The cases of other runs do not decide what one run has left undecided. */
+  readonly #undecided = new Map<string, CaseCount>()
   readonly #clocks = new Map<string, ClockShare>()
   readonly #byId = new Map<string, { premises: number; readonly exempted: Map<string, number> }>()
 
   add(counts: CaseCounts): void {
-    for (const [id, { clock, exempted, paused, premises, whyUnexercised }] of Object.entries(counts)) {
+    for (const [id, count] of Object.entries(counts)) {
+      const { clock, exempted, isUndecided, paused, premises, whyUnexercised } = count
+      if (isUndecided === true && !this.#undecided.has(id)) this.#undecided.set(id, count)
       if (paused !== undefined) this.#paused.set(id, addedWaits(this.#paused.get(id), paused))
       const { faulty_ms = 0, running_ms = 0 } = this.#clocks.get(id) ?? {}
       if (clock !== undefined) {
@@ -76,6 +80,7 @@ export class Cases {
 
   counts(): CaseCounts {
     return Object.fromEntries([...this.#byId].map(([id, { exempted, premises }]) => {
+      if (this.#undecided.has(id)) return [id, this.#undecided.get(id)!]
       const clock = this.#clocks.get(id)
       const paused = this.#paused.get(id)
       const count = { premises, exempted: Object.fromEntries(exempted), ...clock && { clock }, ...paused && { paused } }

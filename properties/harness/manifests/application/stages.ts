@@ -104,6 +104,12 @@ export const perform = async (condition: Condition | undefined, task: Task, cont
   const ran = { condition, task, outcome, sightings: await sightingsIn(outcome, task, context) }
   const { accepted = [] } = task
   const added = acceptable(ran.sightings).filter(({ object, property }) => !isAccepted(accepted, property, object))
+  const ofUndecided = (context.waived ?? []).filter(
+    ({ object, property }) => outcome.cases[property]?.isUndecided === true && !isAccepted(accepted, property, object)
+  )
+  if (ran.sightings.length === 0 && ofUndecided.length > 0) {
+    return perform(condition, { ...task, accepted: [...accepted, ...ofUndecided] }, context)
+  }
   if (hasFailed(ran) || ran.sightings.length === 0) return ran
   if (added.length === 0) throw new Error(`a run reported ${outcome.violations[0]!.broken.id}, which it was to accept`)
   const repeated = await perform(condition, { ...task, accepted: [...accepted, ...added] }, context)
