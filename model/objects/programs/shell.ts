@@ -6,6 +6,7 @@
  * condition that depends on either, and at a function, a subshell, `case` or a background job.
  */
 import { type AndOr, type Command, type For, type If, parse, type Statement, type While } from "unbash"
+import { expand, variablesOf } from "#model/objects/programs/variables.ts"
 import { valueOf, type Variables, wordsOf } from "#model/objects/programs/shell/expansion.ts"
 import { integerOf, sleepTime_ms, tested, type Words } from "#model/objects/programs/shell/utilities.ts"
 
@@ -287,8 +288,9 @@ export const predictContainer = (
   annotations: Readonly<Record<string, string>> = {}
 ): Prediction => {
   if (command.length === 0 && !isShell(args[0]) && utilityOf(args[0]) !== "sleep") return unpredictable
-  const variables = new Map(env.map(({ name, value }) => [name, value?.includes("$") === true ? undefined : value]))
+  const variables = variablesOf(env)
   const index = variables.get("JOB_COMPLETION_INDEX") ?? annotations["batch.kubernetes.io/job-completion-index"]
   variables.set("JOB_COMPLETION_INDEX", index)
-  return predict([...command, ...args], variables)
+  const words = [...command, ...args].map((word) => expand(word, variables))
+  return predict(words, variables)
 }
