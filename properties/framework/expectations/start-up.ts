@@ -4,6 +4,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
+import { isFinished } from "#model/objects/job.ts"
 import { createdAt_ms } from "#model/objects/time.ts"
 import { isActive, isReady } from "#model/pod/phase.ts"
 import type { Case } from "#properties/framework/expectations/cases.ts"
@@ -123,13 +124,22 @@ export class StartUp {
     return isOld || (this.#isOfEachObject && !this.#readsStatus(latest)) ? latest : undefined
   }
 
-  /** The expression was not waiting for a start if a user's edit makes it true, or the end of a started pod. */
+  /** The expression was not waiting for a start if a user's edit makes it true, or the end of started work. */
   #madeTrueOtherwise(line: Line, changed: Case): Case | undefined {
     const { entity, event } = line
     const before = this.#waiting.get(this.#expression.isOverSet ? setKey : entity)?.latest
     if (before === undefined || before.isTrue || !changed.isTrue) return undefined
     if (event.type === "object.updated" && isByKubectl(line) && this.#deployment !== "running") return before
-    return this.#isOfEachObject && this.#startedPods.has(entity) ? before : undefined
+    return this.#isOfEachObject && (this.#startedPods.has(entity) || this.#endsSurplusJob(line, before))
+      ? before
+      : undefined
+  }
+
+  /** True if a Job ends that made the expression false only together with other Jobs. */
+  #endsSurplusJob({ entity, event }: Line, { objects }: Case): boolean {
+    if (!isChange(event) || event.object.kind !== "Job") return false
+    const hasEnded = event.type === "object.deleted" || isFinished(event.object)
+    return hasEnded && this.#expression.test(objects.filter(({ metadata }) => metadata.uid === entity))
   }
 
   #falsified(latest: Case, { at_ms, event }: Line): Case | undefined {

@@ -48,6 +48,8 @@ export interface Named extends Traits {
   readonly followsReads?: true
   /** False if the property ignores this object, which a CronJob would create. A run then does not wait for it. */
   readonly mayConcern?: (object: ApiObject, history: History) => boolean
+  /** For an expectation: the kind that it selects, and its CEL expression. */
+  readonly expectation?: { readonly kind: string; readonly source: string }
   /** Says why no case was checked, with the nearest existing name. */
   readonly whyUnexercised?: (history: History) => string
   /** Says why the cases that held do not decide the claim, if they do not. */

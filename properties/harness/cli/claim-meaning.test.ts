@@ -182,6 +182,18 @@ describe("a CronJob", () => {
   })
 })
 
+it("a claim that names an Event which Plimsoll does not write is inconclusive", async () => {
+  const given = { manifests: [pod("p")], steps: [{ advance: "1s" }] }
+  const never = (reason) => ({ select: { kind: "Event" }, always: `object.reason != "${reason}"`, from: "start" })
+  expect(await verdictOf({ ...given, expectation: never("FailedMount") })).toMatch(/^Inconclusive.*FailedMount/)
+  expect(await verdictOf({ ...given, expectation: never("Scheduled") })).toMatch(/^Violated/)
+  expect(await verdictOf({ ...given, expectation: never("BackOff") })).toBe("held")
+  const mounts = always({ ...about, each: "events", check: ({ reason }) => reason !== "FailedMount" })
+  expect(await verdictOf(given, mounts)).toMatch(/^Inconclusive.*FailedMount/)
+  const step = { expect: { select: { kind: "Event" }, that: 'objects.exists(e, e.reason == "FailedMount")' } }
+  await expect(scenario({ ...given, steps: [step] }, { out: newDirectory() })).rejects.toThrow(Inconclusive)
+})
+
 it("a deadline that began in no wait is inconclusive, although each wait has ended", async () => {
   const waiting = { ...about, while: ({ spec }) => spec.nodeName === undefined, within_ms: 60_000 }
   const given = { steps: [{ apply: pod("p") }] }

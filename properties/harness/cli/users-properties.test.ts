@@ -7,16 +7,19 @@ import { describe, expect, it } from "vitest"
 import { casesOf, copyOfCases, inDirectory } from "#properties/testing/cases.ts"
 import { launcher, plimsollWith } from "#properties/testing/cli.ts"
 
-describe.each(["meaning", "callbacks", "defaults/claims", "defaults/recordings"])("%s", (table) => {
-  it.each(casesOf(table))("$name", async ({ args, codes, name, output }) => {
-    const cwd = copyOfCases(table)
-    // Only the command's own process ends a callback that does not return.
-    const { status, stderr, stdout } =
-      name === "endless-callback" ? plimsollWith({ cwd }, ...args) : await inDirectory(cwd, ...args)
-    expect(codes, stdout + stderr).toContain(status)
-    expect(stdout + stderr).toMatch(output)
-  })
-})
+describe.each(["meaning", "callbacks", "defaults/claims", "defaults/scenarios", "defaults/recordings"])(
+  "%s",
+  (table) => {
+    it.each(casesOf(table))("$name", async ({ args, codes, name, output }) => {
+      const cwd = copyOfCases(table)
+      // Only the command's own process ends a callback that does not return.
+      const { status, stderr, stdout } =
+        name === "endless-callback" ? plimsollWith({ cwd }, ...args) : await inDirectory(cwd, ...args)
+      expect(codes, stdout + stderr).toContain(status)
+      expect(stdout + stderr).toMatch(output)
+    })
+  }
+)
 
 const gatedPod = {
   apiVersion: "v1",

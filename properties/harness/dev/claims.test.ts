@@ -43,7 +43,7 @@ describe("an expectation", () => {
     [{ select: { kind: "Node", namespace: "default" }, always: none }, "a Node has no namespace"],
     [{ select: jobs, eventually: allReady, within: "1s" }, "no Job was observed"],
     [{ select: jobs, eventually: some, optional: true }, "no Job was observed"],
-    [{ select: pods("web"), always: "objects.all(p, false)" }, "never true of a selected object"]
+    [{ select: pods("web"), always: "objects.all(p, false)", from: "first-true" }, "never true of a selected object"]
   ])("has no premise: %j", (claim, reason) => {
     const { cases, violations } = outcomeOf(claim)
     expect(violations).toEqual([])

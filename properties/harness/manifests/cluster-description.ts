@@ -12,7 +12,7 @@ import { ClusterDescription, NodeGroup } from "#properties/harness/manifests/clu
 import { storageClassesFor, topologyDemandsOf, volumeHostsOf } from
   "#properties/harness/manifests/cluster-description/storage.ts"
 import { BadInput, nameOf } from "#properties/harness/engine/files/bad-input.ts"
-import { decodeAt, readDocuments } from "#properties/harness/engine/files/decode.ts"
+import { decodeAt, readOwnDocuments } from "#properties/harness/engine/files/decode.ts"
 import { badInputAt, isMapping } from "#properties/harness/engine/files/documents.ts"
 import { runLimits } from "#properties/harness/engine/files/run-limits.ts"
 import { type Manifest, objectsIn } from "#properties/harness/manifests/render/manifest.ts"
@@ -43,7 +43,7 @@ const groupOfNode = ({ file, line, object }: Manifest): NodeGroup => {
 
 /** Reads a short description, or the output of `kubectl get nodes -o yaml`. Throws BadInput. */
 export const readClusterDescription = (path: string): ClusterDescription => {
-  const documents = readDocuments(path)
+  const documents = readOwnDocuments(path)
   if (documents.length > 0 && fieldOf(documents[0]!.value, "kind") === undefined) {
     if (documents.length > 1) throw badInputAt(documents[1]!, [], "a cluster description is one document")
     return decodeAt(ClusterDescription, documents[0]!)

@@ -12,7 +12,7 @@ import {
   isExpectationsFile, placedExpectations, readExpectationItems
 } from "#properties/harness/engine/files/expectations.ts"
 import { BadInput, nameOf } from "#properties/harness/engine/files/bad-input.ts"
-import { decodeAt, readDocuments } from "#properties/harness/engine/files/decode.ts"
+import { decodeAt, readOwnDocuments } from "#properties/harness/engine/files/decode.ts"
 import { badInputAt, childOf, type Located } from "#properties/harness/engine/files/documents.ts"
 import { type Invocation, invocationAt } from "#properties/harness/manifests/kubectl/invocation.ts"
 import { readManifestsSync, type ReadOptions } from "#properties/harness/manifests/render.ts"
@@ -254,7 +254,7 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
 
 /** Throws BadInput. */
 export const scenarioDocument = (path: string): Located => {
-  const [document, second] = readDocuments(path)
+  const [document, second] = readOwnDocuments(path)
   if (document === undefined) throw new BadInput({ message: `${nameOf(path)} is empty` })
   if (second !== undefined && childOf(document, "apiVersion").value === undefined) {
     throw badInputAt(second, [], "a scenario is one document; list objects under manifests")

@@ -6,7 +6,7 @@ import type { Waiver } from "#properties/harness/manifests/application/read-waiv
 import { manifestsFlags } from "#properties/harness/manifests/flags.ts"
 import type { FlagSpec, FlagSpecs, FlagValue } from "#properties/harness/engine/mode/mode.ts"
 import { reportFlags } from "#properties/harness/engine/mode/shared-flags.ts"
-import { decodeAt, readDocuments } from "#properties/harness/engine/files/decode.ts"
+import { decodeAt, readOwnDocuments } from "#properties/harness/engine/files/decode.ts"
 import { badInputAt } from "#properties/harness/engine/files/documents.ts"
 import { type WorldPlan, worldSettings } from "#properties/harness/manifests/world-settings.ts"
 import { Release, releaseNamed } from "#properties/harness/manifests/cluster-description/schema.ts"
@@ -73,7 +73,7 @@ const flagValue = (key: string, value: FlagValue, directory: string): FlagValue 
 
 /** Throws BadInput. */
 export const readSettings = (path: string): Settings => {
-  const [document, second] = readDocuments(path)
+  const [document, second] = readOwnDocuments(path)
   if (document === undefined) return { flags: {}, waivers: [] }
   if (second !== undefined) throw badInputAt(second, [], "the settings are one document")
   const { podExecs = [], podLogs = [], servers = [], waivers = [], ...written } = decodeAt(File, document)

@@ -133,8 +133,8 @@ it("a suite that --minutes cuts short is inconclusive, and the report begins wit
 it("an old version owes no progress, and a check without a linearizable key is inconclusive", async () => {
   const { report, status, suite } = await check("--case", "idle-progress", ...store("old-version", "no-progress"))
   expect(suite.every((row) => row.status === "skipped")).toBe(true)
-  expect([status, report.sentence]).toEqual([5, expect.stringContaining("cluster.keys-linearizable")])
-  expect(JSON.stringify(report.undecided)).toContain("no case of --case idle-progress was played")
+  expect([status, report.sentence]).toEqual([5, expect.stringContaining("no case of --case idle-progress was played")])
+  expect(JSON.stringify(report.undecided)).toContain("cluster.keys-linearizable")
 })
 
 it.each([

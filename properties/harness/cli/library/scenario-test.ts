@@ -1,6 +1,7 @@
 /** The library's `scenario()`: plays a scenario inside a user's test, and throws unless it holds. */
 import { dirname } from "node:path"
 import { fileURLToPath } from "node:url"
+import { withAddedClaims } from "#properties/harness/manifests/run-scenario/added-claims.ts"
 import { loadScenario } from "#properties/harness/manifests/run-scenario/load.ts"
 import { type Played, playScenario } from "#properties/harness/manifests/run-scenario/play.ts"
 import { type Located, parseDocuments } from "#properties/harness/engine/files/documents.ts"
@@ -90,7 +91,7 @@ export const testScenario = async (
     : await loadScenario(fromObject(source), ".", loading)
   const needsValues = written.invocations.size > 0
   const kept = { keepsValues: secretValues, keepsContents: keepContents }
-  const scenario = withStandIns(written, { ...kept, needsValues, files: written.modules })
+  const scenario = withStandIns(withAddedClaims(written, own), { ...kept, needsValues, files: written.modules })
   const directory = new OutputDirectory(out, "scenario()")
   directory.keepsSecretValues = secretValues
   const played = await playScenario(scenario, { seed, seeds, out: directory, properties: own })

@@ -22,8 +22,9 @@ import { mayAffectNeeds } from "#properties/harness/engine/check/users/families.
 import { deadline_max_ms, healedLimit_ms, Rounds } from "#properties/harness/engine/check/users/rounds.ts"
 import { Schedules } from "#properties/harness/engine/check/users/schedules.ts"
 import { isPending, pendingTimers, type Timer } from "#properties/harness/engine/check/users/timers.ts"
+import { omittedIn, whyUnwritten } from "#properties/harness/engine/check/users/unwritten.ts"
 import type { Broken } from "#properties/harness/engine/check/violation.ts"
-import { type RunInput, unwrittenIn } from "#properties/harness/engine/generators/run-input.ts"
+import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 
 /** A cluster with a node has an event at least this often. */
 const silence_max_ms = 60_000
@@ -86,7 +87,8 @@ export class UsersProperties {
   }
 
   /** Call it before the first event of a simulated run. See `Options.isGenerated`. */
-  beginRun({ external, healed_ms, script, topology }: RunInput, isGenerated: boolean): void {
+  beginRun(input: RunInput, isGenerated: boolean): void {
+    const { external, healed_ms, script, topology } = input
     const isScenario = script !== undefined && script.isLive !== true
     this.disturbances.endsWithEachFault = isScenario
     this.#planned_ms = healed_ms
@@ -94,18 +96,11 @@ export class UsersProperties {
     this.#isGenerated = isGenerated
     this.#awaitsRest = !isGenerated && (isScenario || external === undefined)
     this.breaches.knowsClients = script !== undefined || topology.replaced !== undefined
-    const unwritten = unwrittenIn(topology)
     // Only one ConfigMap is missing, which a property hardly reads by accident.
-    this.#history.unwritten = new Set(unwritten.filter((resource) => resource !== "configmaps"))
+    this.#history.unwritten = new Set(omittedIn(input).filter((resource) => resource !== "configmaps"))
     for (const monitor of this.#all.keys()) {
-      const { optional = [] } = monitor.property
-      const resource = unwritten.find((one) => [...needsOf(monitor.property), ...optional].includes(one))
-      if (resource === undefined) continue
-      this.breaches.exclude(
-        monitor,
-        -1,
-        `the components of its runs did not write the ${resource} that Kubernetes does`
-      )
+      const why = whyUnwritten(monitor.property, input)
+      if (why !== undefined) this.breaches.exclude(monitor, -1, why)
     }
   }
 

@@ -2,7 +2,7 @@
 import { Result, Schema, SchemaIssue } from "effect"
 import { badInputAt, childOf, type Located, parseDocuments, type Path } from
   "#properties/harness/engine/files/documents.ts"
-import { nameOf } from "#properties/harness/engine/files/bad-input.ts"
+import { BadInput, nameOf } from "#properties/harness/engine/files/bad-input.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 
 const format = SchemaIssue.makeFormatterStandardSchemaV1({
@@ -38,3 +38,11 @@ export const decodeAt = <S extends Schema.ConstraintDecoder<unknown>>(schema: S,
 
 /** The documents of a YAML or JSON file. Throws BadInput. */
 export const readDocuments = (path: string): ReadonlyArray<Located> => parseDocuments(readText(path), nameOf(path))
+
+/** The same for a file in one of Plimsoll's own formats. A repeated key would drop a step or a claim. */
+export const readOwnDocuments = (path: string): ReadonlyArray<Located> => {
+  const documents = readDocuments(path)
+  const message = documents.map(({ repeatedKey }) => repeatedKey).find(Boolean)
+  if (message !== undefined) throw new BadInput({ message })
+  return documents
+}

@@ -20,6 +20,8 @@ export interface Located {
   readonly lineAt: (path: Path) => number
   /** Ends a message about a mistake in the document, if its text has a likely cause that a reader cannot see. */
   readonly hint?: string | undefined
+  /** For a whole document: says where a key outside any manifest replaces an earlier one. */
+  readonly repeatedKey?: string | undefined
 }
 
 export const childOf = (parent: Located, ...path: Path): Located => ({
@@ -66,6 +68,7 @@ class Source {
   readonly #file: string
   readonly #firstLine: number
   #kept: Document | undefined
+  #repeatedKey: string | undefined
 
   constructor(text: string, file: string, firstLine: number) {
     this.#text = text
@@ -73,7 +76,8 @@ class Source {
     this.#firstLine = firstLine
   }
   located(value: unknown): Located {
-    return { value, file: this.#file, lineAt: (path) => this.#lineAt(path), hint: this.#hint() }
+    const lineAt = (path: Path): number => this.#lineAt(path)
+    return { value, file: this.#file, lineAt, hint: this.#hint(), repeatedKey: this.#repeatedKey }
   }
   #hint(): string {
     if (!this.#text.includes("\u00a0")) return ""
@@ -87,7 +91,21 @@ class Source {
     // go-yaml accepts a comment directly after a quote or a bracket.
     const error = document.errors.find(({ message }) => !message.startsWith("Comments must be separated"))
     if (error !== undefined) throw this.#invalid(error.pos[0], describeYamlError(error, this.#text))
-    return this.#convert(document.contents, 0)
+    const value = this.#convert(document.contents, 0)
+    if (syntax === "standard") this.#repeatedKey = this.#repeatedKeyIn(document.contents)
+    return value
+  }
+
+  #repeatedKeyIn(node: unknown): string | undefined {
+    if (isSeq(node)) return node.items.map((item) => this.#repeatedKeyIn(item)).find(Boolean)
+    if (!isMap(node) || node.has("apiVersion")) return undefined
+    const seen = new Set<unknown>()
+    for (const { key } of node.items) {
+      if (!isScalar(key) || isMergeKey(key)) continue
+      if (seen.has(key.value)) return `${this.#where(offsetOf(key))}: "${key.value}" occurs twice in one mapping`
+      seen.add(key.value)
+    }
+    return node.items.map(({ value }) => this.#repeatedKeyIn(value)).find(Boolean)
   }
 
   #translate(): void {

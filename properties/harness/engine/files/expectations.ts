@@ -6,7 +6,7 @@ import { compileCel, type Expression } from "#properties/framework/expectations/
 import { unknownField } from "#properties/framework/expectations/field-paths.ts"
 import { builtInKinds, definedKinds, type KnownKind, kindsNamed } from "#properties/framework/expectations/kinds.ts"
 import { BadInput, nameOf } from "#properties/harness/engine/files/bad-input.ts"
-import { decodeAt, readDocuments } from "#properties/harness/engine/files/decode.ts"
+import { decodeAt, readOwnDocuments } from "#properties/harness/engine/files/decode.ts"
 import { badInputAt, childOf, type Located } from "#properties/harness/engine/files/documents.ts"
 import type { Manifest } from "#model/kinds/catalogue.ts"
 import { nearestHint } from "#properties/framework/nearest-name.ts"
@@ -74,7 +74,7 @@ export const isExpectationsFile = (path: string): boolean => /\.(?:ya?ml|json)$/
 
 /** The expectations of a file, not yet compiled. Throws BadInput. */
 export const readExpectationItems = (path: string): ReadonlyArray<Located> => {
-  const items = itemsIn(readDocuments(path))
+  const items = itemsIn(readOwnDocuments(path))
   if (items.length === 0) throw new BadInput({ message: `${nameOf(path)} has no expectation` })
   return items
 }

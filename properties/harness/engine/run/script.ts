@@ -11,6 +11,7 @@ import { hasCondition } from "#model/objects/conditions.ts"
 import { problemsOf } from "#properties/application.ts"
 import { unfinishedDrains } from "#properties/application/problems.ts"
 import { ApplicationState } from "#properties/application/state.ts"
+import { hasOtherWriters } from "#properties/harness/engine/check/users/unwritten.ts"
 import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
 import { Driver, send } from "#properties/harness/engine/run/script/driver.ts"
 import { ArmedFaults, isArmed } from "#properties/harness/engine/run/script/armed-faults.ts"
@@ -98,7 +99,8 @@ export class ScriptPlayer {
     this.#stage = { ...cluster, topology, script: this.driver?.scriptAt(0) ?? script, state: new ApplicationState(),
       podChanges: new PodChanges(cluster.restored?.evidence) }
     this.#clients = new Clients(this.#stage, machine)
-    this.#conditions = new Conditions(this.driver === undefined ? script.steps : undefined)
+    const writesOwnEvents = script.isLive !== true && !hasOtherWriters(topology)
+    this.#conditions = new Conditions(this.driver === undefined ? script.steps : undefined, writesOwnEvents)
     world.addProcess({ name: `kube-proxy/${machine}`, machine, program: kubeProxy.program() })
     world.addProcess({ name: "user/script", machine, program: Effect.provide(this.#play(), layer("kubectl")) })
     if (cluster.restored !== undefined) return

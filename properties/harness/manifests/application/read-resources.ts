@@ -3,14 +3,19 @@
  * something reads them.
  */
 import type { Script } from "#model/events/steps.ts"
-import { identified, type UserProperty } from "#properties/framework/property.ts"
+import { identified, type Property, type UserProperty } from "#properties/framework/property.ts"
 import { needsOf } from "#properties/framework/required-events.ts"
+import { isBuiltIn } from "#properties/harness/engine/check/built-in.ts"
+import { codeOf } from "#properties/harness/engine/check/users/unwritten.ts"
 import type { RunInput, Topology } from "#properties/harness/engine/generators/run-input.ts"
+import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 
 /** By kind. */
 const writtenOnRequest: ReadonlyMap<string, string> = new Map([
   ["ConfigMap", "configmaps"],
   ["Endpoints", "endpoints"],
+  // The API server writes its own slice together with its Endpoints.
+  ["EndpointSlice", "endpoints"],
   ["Event", "events"]
 ])
 
@@ -41,16 +46,32 @@ const selectedResources = ({ expectations = [], steps }: Selecting): ReadonlyArr
 /** For the row "Not checked" of a script that selects Events. */
 export const unwrittenEvents = (script: Selecting): ReadonlyArray<string> =>
   selectedResources(script).includes("events")
-    ? ["Events about volumes, autoscalers and evictions: Kubernetes writes them, and Plimsoll does not"]
+    ? ["Events about volumes, autoscalers, evictions and schedules: Kubernetes writes them, and Plimsoll does not"]
     : []
+
+/** True if kubectl may list the ConfigMaps, or a quota counts them. */
+const mayCountConfigMaps = ({ objects, steps }: Script): boolean => {
+  const later = steps.flatMap((step) => (step.type === "apply" ? (step.objects ?? []) : []))
+  const quotas = [...objects, ...later].filter(({ kind }) => kind === "ResourceQuota")
+  const limited = quotas.flatMap((quota) => Object.keys(Object(fieldOf(quota, "spec.hard"))))
+  return steps.some(({ type }) => type === "kubectl") || limited.some((name) => name.endsWith("configmaps"))
+}
+
+/** A property may look ConfigMaps up without naming them in `needs`. */
+const resourcesOf = (property: Property): ReadonlyArray<string> => [
+  ...needsOf(property),
+  ...(property.optional ?? []),
+  ...(!isBuiltIn(property) && /\.configmaps\b/.test(codeOf(property)) ? ["configmaps"] : [])
+]
 
 /** Returns the same input if neither its script nor a property reads such a resource. */
 export const withReadResources = (input: RunInput, properties: ReadonlyArray<UserProperty> = []): RunInput => {
   const { script, topology } = input
   const read = new Set<string>([
     ...(script === undefined ? [] : selectedResources(script)),
-    ...properties.map(identified).flatMap((property) => [...needsOf(property), ...(property.optional ?? [])])
+    ...properties.map(identified).flatMap(resourcesOf)
   ])
+  if (script !== undefined && mayCountConfigMaps(script)) read.add("configmaps")
   let written = topology
   if (read.has("endpoints") || read.has("events")) written = withEvents(written)
   if (read.has("configmaps")) written = withRootCertificate(written)

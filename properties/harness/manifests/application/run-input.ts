@@ -62,14 +62,18 @@ export const runInputFor = (
       ...checks, ...undecidable.length > 0 && { accepted: [...checks.accepted ?? [], ...undecidable] } } })
 }
 
+const mayConcernControlPlane = (step: Step): boolean =>
+  step.type === "inject" || (step.type === "kubectl" && /lease/i.test(step.command))
+  || ("select" in step && step.select.kind === "Lease")
+
 /**
  * A control plane of one machine needs neither raft nor leader election, which cost much of a run's time. The input
- * keeps them if a property or an injected fault may concern them.
+ * keeps them if a property or a step may concern them.
  */
 export const withSimpleControlPlane = (given: RunInput, { properties = [] }: Choice): RunInput => {
   const input = withReadResources(given, properties)
   const { checksCluster, expectations = [], steps } = input.script!
   const isObserved = checksCluster === true || properties.length + expectations.length > 0
-  if (isObserved || input.topology.etcds > 1 || steps.some(({ type }) => type === "inject")) return input
+  if (isObserved || input.topology.etcds > 1 || steps.some(mayConcernControlPlane)) return input
   return { ...input, topology: { ...input.topology, store: "abstract", leaderElect: false, addonsElect: false } }
 }

@@ -14,6 +14,8 @@ import { scenarioDocument } from "#properties/harness/manifests/scenario.ts"
 import { compareReleases, defaultRelease } from "#model/kinds/releases.ts"
 import { isMapping } from "#properties/harness/engine/files/documents.ts"
 import { simulatedCaveat, versionInFlag } from "#properties/harness/engine/mode/kubernetes-flag.ts"
+import { loadChoice } from "#properties/harness/engine/mode/user-properties.ts"
+import { withAddedClaims } from "#properties/harness/manifests/run-scenario/added-claims.ts"
 
 /** The fields of the scenario that flags replace. */
 const fieldsIn = ({ cluster, only, skip, ...flags }: ScenarioFlags): object => {
@@ -33,7 +35,9 @@ export const runScenario = async (flags: ScenarioFlags, context: ModeContext): P
   const stated = isMapping(document.value)
     ? { ...document, value: { ...document.value, ...fieldsIn(flags) } }
     : document
-  const written = await loadScenario(stated, dirname(flags.file!), flags)
+  const loaded = await loadScenario(stated, dirname(flags.file!), flags)
+  const added = flags.only.length === 0 && loaded.filter.only !== undefined ? flags.properties : undefined
+  const written = withAddedClaims(loaded, (await loadChoice({ properties: added })).properties)
   const needsValues = written.invocations.size > 0 && !flags.onKubernetes
   const kept = { keepsValues: flags.secretValues, keepsContents: flags.keepContents }
   const scenario = withStandIns(written, { ...kept, needsValues, files: written.modules })

@@ -206,6 +206,18 @@ class TimerReader {
     }
   }
 
+  readScalingPolicies(): void {
+    const { epoch_ms, now } = this.#history
+    for (const autoscaler of now.horizontalpodautoscalers.all()) {
+      const reason = trueCondition(autoscaler, "ScalingLimited")?.reason
+      if (reason !== "ScaleDownLimit" && reason !== "ScaleUpLimit") continue
+      const { policies = [] } = autoscaler.spec.behavior?.[reason === "ScaleDownLimit" ? "scaleDown" : "scaleUp"] ?? {}
+      const period_s = Math.max(0, ...policies.map(({ periodSeconds }) => periodSeconds))
+      const scaled_ms = Date.parse(autoscaler.status?.lastScaleTime ?? "") - epoch_ms
+      if (!Number.isNaN(scaled_ms)) this.#add("scaling policy", autoscaler, scaled_ms, period_s * second_ms)
+    }
+  }
+
   /** The objects do not show when these waits end. Each is shorter than a round. */
   readOtherWaits(): void {
     const { nodes, poddisruptionbudgets, pods, volumeattachments, persistentvolumes } = this.#history.now
@@ -242,6 +254,7 @@ export const pendingTimers = (history: History): ReadonlyArray<Timer> => {
   reader.readJobs()
   reader.readSchedules()
   reader.readAutoscalers()
+  reader.readScalingPolicies()
   reader.readOtherWaits()
   return reader.timers.filter((timer) => isPending(timer, history.at_ms))
 }

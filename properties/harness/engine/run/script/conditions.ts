@@ -5,6 +5,7 @@ import type { Selection } from "#model/events/expectation.ts"
 import type { Step, StepOf } from "#model/events/steps.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { CostExceeded } from "#model/objects/cel/cost.ts"
+import { unwrittenReasonIn } from "#properties/framework/expectations/event-reasons.ts"
 import { hiddenValueTest } from "#properties/framework/expectations/hidden-values.ts"
 import { Matches } from "#properties/framework/expectations/matches.ts"
 import { isSelected, selectionText } from "#properties/framework/expectations/selection.ts"
@@ -43,10 +44,13 @@ export class Conditions {
   /** If steps are added during the run: the last version of every object so far, by uid. */
   readonly #past: Map<string, { readonly object: ApiObject; readonly isDeleted: boolean }> | undefined
   readonly #reads = new UnwrittenReads()
+  /** False if a program takes part, which may write any Event. */
+  readonly #writesOwnEvents: boolean
   #onChange: ((kind: string) => void) | undefined
 
   /** Without `steps`, each step is added when it begins. */
-  constructor(steps: ReadonlyArray<Step> | undefined) {
+  constructor(steps: ReadonlyArray<Step> | undefined, writesOwnEvents: boolean) {
+    this.#writesOwnEvents = writesOwnEvents
     this.#past = steps === undefined ? new Map() : undefined
     for (const step of steps ?? []) this.add(step)
   }
@@ -95,8 +99,10 @@ export class Conditions {
   #evaluate(step: Claim, test: Test): Result {
     const { select } = step
     const selected = [...this.#objects.get(select.kind)!.values()].filter((object) => isSelected(select, object))
-    const whyHidden = selected.map(hiddenValueTest(sourceOf(step) ?? "")).find(Boolean)
-    if (whyHidden) return new UnwrittenRead(whyHidden)
+    const source = sourceOf(step) ?? ""
+    const whyUnwritten = select.kind === "Event" && this.#writesOwnEvents ? unwrittenReasonIn(source) : undefined
+    const why = whyUnwritten ?? selected.map(hiddenValueTest(source)).find(Boolean)
+    if (why !== undefined) return new UnwrittenRead(why)
     try {
       return this.#reads.resultOf(() => test(selected.map((object) => this.#reads.watched(object))))
     } catch (error) {
