@@ -115,6 +115,9 @@ const template = (restartPolicy) =>
       spec: { restartPolicy, terminationGracePeriodSeconds, containers: [{ name: "main", image }] }
     }))
 
+const serves = ({ metadata: { annotations }, spec }) =>
+  spec.containers[0].image === "web:1" && !annotations["plimsoll/run-time"] && !annotations["plimsoll/exit-code"]
+
 const replicated = (kind, fields) =>
   fc.record({ template: template("Always"), minReadySeconds: optional(120), ...fields }).map((spec) => ({
     apiVersion: "apps/v1",
@@ -296,7 +299,8 @@ const withRealKubectl = (line) =>
 /** Each mode must give the verdict of the long trace. */
 const compareOnFastInput = async (input, described) => {
   const { lines, repeatsFrom_ms } = longTraceOf(input)
-  if (!input.script.steps.some(({ type }) => type === "drain")) expect.soft(deletedByUser(lines)).toEqual([])
+  const drain = lines.findIndex(({ event }) => event.type === "step.began" && event.step.type === "drain")
+  expect.soft(deletedByUser(drain < 0 ? lines : lines.slice(0, drain)), "no step deletes a pod").toEqual([])
   const properties = described.map(({ property }) => property)
   const only = properties.map(({ id }) => id)
   const trace = traceFile(input, lines.map(withRealKubectl))
@@ -363,9 +367,12 @@ const compareWithRun = async (scenario, described) => {
 it(`gives the oracle's verdict in ${cases} cases`, { timeout: 0 }, async () => {
   const names = Object.keys(workloads)
   const numRuns = Math.ceil(cases / propertiesPerScenario / names.length)
-  const trials = names.flatMap((name, index) =>
-    fc.sample(trialsOf(name), { seed: seed + index, numRuns, unbiased: true })
-  )
+  // Only a StatefulSet whose pods serve gets as far as a rollback that sticks.
+  const serving = trialsOf("statefulsets").filter(({ workload }) => serves(workload.spec.template))
+  const trials = [
+    ...names.flatMap((name, index) => fc.sample(trialsOf(name), { seed: seed + index, numRuns, unbiased: true })),
+    ...fc.sample(serving, { seed, numRuns: Math.ceil(numRuns / 2), unbiased: true })
+  ]
   for (const [count, trial] of trials.entries()) {
     const scenario = scenarioOf(trial)
     const described = givenFormulasOf(trial).map((given, index) => ({
