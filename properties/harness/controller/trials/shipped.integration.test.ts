@@ -164,13 +164,13 @@ it("finds a bug from the project alone, and writes a scenario that the fix passe
   expect(waived).toMatchObject({ status: 0, report: { findings: [{ waiver: "It stays." }] } })
 })
 
-it("goes on with an edit of a sample on which the controller fails, and is inconclusive without one", async () => {
+it("goes on with an edit of a sample on which the controller fails, and is inconclusive about the sample", async () => {
   const sample = join(out, "failing.yaml")
   writeFileSync(sample, JSON.stringify({ ...site, spec: { ...plainSpec, passwordSecret: "absent" } }))
   const failing = project.with(3, sample)
   const corrected = await check(...failing, "--sequences", "12", "--", binary)
-  expect(corrected.status).toBe(0)
-  expect(corrected.report.notChecked).toContainEqual(expect.stringContaining("fails on Website default/blog as given"))
+  expect(corrected.status).toBe(5)
+  expect(corrected.report.undecided).toMatchObject([{ message: expect.stringContaining("default/blog as given") }])
   expect(corrected.fields.effect).toContain("Website spec.env")
   const cut = await check(...failing, "--sequences", "1", "--", binary)
   expect(cut).toMatchObject({ status: 5, undecided: [expect.stringContaining("reports a problem")] })
