@@ -3,7 +3,7 @@
  *
  *   dist/cli/  the command. Effect is bundled into it, since loading its modules one by one is slow. So is
  *              fast-check, so that a seed does not depend on the version in the user's project.
- *   dist/lib/  the library and plimsoll/model/*: one module per source file, and the public declarations. All
+ *   dist/lib/  what package.json exports: one module per source file, and the public declarations. All
  *              dependencies stay external, so that users share their Effect, XState and fast-check with it.
  *   dist/viewer/  the applications of the HTML pages; see build-viewer.js.
  *
@@ -47,9 +47,7 @@ const buildCli = async () => {
   writeFileSync("dist/cli/THIRD-PARTY-LICENSES.txt", notices.join("\n\n"))
 }
 
-const libraryEntries = ["properties/library.ts", "properties/harness/cli/library/controller.ts",
-  "properties/harness/cli/library/effect.ts",
-  ...globSync("model/**/*.ts", { ignore: ["**/*.test.ts", "**/*.d.ts"] }).sort()]
+const libraryEntries = Object.values(manifest.exports).flatMap((entry) => entry["plimsoll-source"]?.slice(2) ?? [])
 
 const buildLibrary = () => build({
   ...common, external: importsOf(dependencies), preserveEntrySignatures: "strict", treeshake: false,
@@ -74,7 +72,7 @@ const buildDeclarations = () => {
 const removeUnreachableDeclarations = () => {
   const all = new Set(globSync("**/*.d.ts", { cwd: "dist/lib" }))
   const entries = libraryEntries.map((file) => file.replace(/\.ts$/, ".d.ts"))
-  const reached = new Set([...entries, ...globSync("model/**/*.d.ts")])
+  const reached = new Set(entries)
   for (const file of reached) {
     const text = all.has(file) ? readFileSync(`dist/lib/${file}`, "utf8") : ""
     for (const [, target] of text.matchAll(/"(\.\.?\/[^"]+?)\.[jt]s"/g)) {

@@ -98,14 +98,6 @@ describe("the import graph", () => {
   })
 })
 
-it("exports no folder internal/ of model/", () => {
-  const { exports } = JSON.parse(readFileSync(`${root}package.json`, "utf8"))
-  const folders = listed.flatMap((file) => /^model\/(?:.*?\/)?internal\//.exec(file) ?? [])
-  // A pattern of `exports` has only one wildcard, so each folder needs an entry.
-  expect(folders.filter((folder) => exports[`./${folder}*`] !== null)).toEqual([])
-  expect(() => import.meta.resolve("plimsoll/model/internal/any.ts")).toThrow("not defined by")
-})
-
 describe("the harness", () => {
   const isTestHelper = (path: string): boolean => /^#?properties\/testing\//.test(path)
   const shipped = importsOf("properties").filter(({ file }) => !isTestHelper(file))

@@ -117,19 +117,18 @@ const inNewProcess = async (cwd: string, args: ReadonlyArray<string>, interruptA
 
 /**
  * Runs an invocation with more flags, in a new copy of the fixtures. One without a command runs in this process, so
- * such calls must not overlap. `program` is the launcher of another build.
+ * such calls must not overlap.
  */
 export const invoke = async (
   { args, command, interruptAfter }: Invocation,
-  flags: ReadonlyArray<string> = [],
-  program?: string
+  flags: ReadonlyArray<string> = []
 ): Promise<Invoked> => {
   const directory = newDirectory()
   cpSync(fixtures, directory, { recursive: true })
   const words = [...args, ...flags, ...(command === undefined ? [] : ["--", ...command])]
   const ended =
-    command === undefined && program === undefined
+    command === undefined
       ? await inDirectory(directory, words)
-      : await inNewProcess(directory, [program ?? launcher, ...words], interruptAfter)
+      : await inNewProcess(directory, [launcher, ...words], interruptAfter)
   return { ...ended, directory }
 }

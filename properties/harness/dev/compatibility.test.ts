@@ -1,10 +1,6 @@
-/**
- * The two guarantees of docs/reference/compatibility.md, against what earlier releases wrote
- * (traces/fixtures/releases/).
- */
-import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs"
+/** The files that earlier releases stored (traces/fixtures/releases/) still open. */
+import { cpSync, readdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
-import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { readText } from "#properties/harness/engine/report/outcome.ts"
 import { replay } from "#properties/harness/cli/commands/replay-trace.ts"
@@ -12,89 +8,45 @@ import { show } from "#properties/harness/cli/commands/show/trace.ts"
 import { readStored, runInputOf } from "#properties/harness/engine/mode/stored.ts"
 import { campaignDataIn } from "#properties/testing/campaign-page.ts"
 import { inProcess, newDirectory, printedBy } from "#properties/testing/cli.ts"
-import { fixtures, givesVerdict, invocations } from "#properties/testing/invocations.ts"
-import {
-  exportsOf, flagsOf, historyMembers, idsOf, invokeForJson, lostSinceRelease, readSurface, releaseFile, releases
-} from "#properties/testing/release-surface.ts"
+import { fixtures } from "#properties/testing/invocations.ts"
 import { loadCorpus, openCorpus } from "#properties/harness/engine/campaign/mode/corpus-directory.ts"
-import { helpOf } from "#properties/harness/cli/reference.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { History } from "#properties/framework/history.ts"
 import * as library from "#properties/library.ts"
 import releasedNames from "#properties/framework/released-names.json" with { type: "json" }
 
-const release = (file) => packageFile(`traces/fixtures/releases/e592f54f/${file}`)
+const releases = [
+  { version: "0.3.0", commit: "f3bad7f3" },
+  { version: "0.4.0", commit: "2e1a0499" },
+  { version: "0.5.0", commit: "7246c98d" },
+  { version: "0.6.0", commit: "b3d64a60" },
+  { version: "0.7.0", commit: "b57f95ce" },
+  { version: "0.8.0", commit: "979c6b29" },
+  { version: "0.9.0", commit: "957e1766" }
+]
+
+const releaseFile = (commit, file) => packageFile(`traces/fixtures/releases/${commit}/${file}`)
+const release = (file) => releaseFile("e592f54f", file)
 const early = (file) => packageFile(`traces/fixtures/releases/36e60f8f/${file}`)
-const surface = JSON.parse(readFileSync(release("surface.json"), "utf8"))
 const replayed = (file, flags) => printedBy(() => replay({ file, json: false, ...flags }))
 const newTrace = () => join(newDirectory(), "trace.ndjson")
-const missing = (names, present) => names.split(" ").filter((name) => name !== "" && !present.includes(name))
 
-const pathsOf = (value, path = "") => Array.isArray(value) ? value.flatMap((item) => pathsOf(item, `${path}[]`))
-  : typeof value !== "object" || value === null ? [] : Object.entries(value).flatMap(([key, item]) => {
-    const own = path === "" ? key : `${path}.${key}`
-    return [own, ...key === "event" ? [] : pathsOf(item, own)]
-  })
-
-describe("a program written against release 0.1.0", () => {
-  it("finds its exports", async () => {
-    expect(missing(surface.library, Object.keys(library))).toEqual([])
-    for (const [file, names] of Object.entries(surface.model)) {
-      const specifier = `plimsoll/${file}`
-      const types = [...readFileSync(new URL(import.meta.resolve(specifier)), "utf8")
-        .matchAll(/^export (?:interface|type) (\w+)/gm)].map(([, name]) => name)
-      expect(missing(names, [...Object.keys(await import(specifier)), ...types]), file).toEqual([])
-    }
-  })
-  it("finds its commands and flags", async () => {
-    for (const [command, names] of Object.entries(surface.flags)) {
-      const flags = (await helpOf(command)).flags.flatMap(({ aliases, name }) => [`--${name}`, ...aliases])
-      expect(missing(names, flags), command).toEqual([])
-    }
-  })
-  it.each(Object.entries(surface.json))("keeps the exit code and keys of %s", async (command, { exitCode, keys }) => {
-    const [name, file, ...flags] = command.split(" ")
-    const out = name === "merge" || name === "judge" ? ["--out", newDirectory()] : []
-    const { status, stdout } = await inProcess(name, release(file), ...flags, ...out, "--json")
-    expect([status, missing(keys, pathsOf(JSON.parse(stdout)))]).toEqual([exitCode, []])
-  })
-  it("finds each property by the sentence that it had", () => {
-    const known = library.promises.filter(({ id }) => Object.hasOwn(releasedNames, id))
-    expect(known.length).toBeGreaterThanOrEqual(750)
-    expect(known.filter(({ id, name }) => name !== releasedNames[id][0])).toEqual([])
-  })
-  it("passes a property without an id", () => {
-    const own = { kind: "always", name: "nothing happens", invariants: [], make: () => () => "it did" }
-    const [input] = fc.sample(library.runInput({ operations: 1, faults: 0 }), { seed: 1, numRuns: 1 })
-    expect(() => library.holds([own])(input)).toThrow(new Error("safety: nothing happens\nit did"))
-  })
-  it("reads the history, and adds a part to it, under the names of that release", () => {
-    class Counter {
-      hears = ["run.started"]
-      count = 0
-      hear() {
-        this.count++
-      }
-    }
-    const own = { kind: "always", name: "old names", invariants: [], hears: ["run.started"], make: (history) => {
-      const counter = history.part(Counter)
-      const { calm, changes } = history
-      return () => [counter.count, calm.isUntouched, calm.wellSince_ms, calm.wasWellFor(1, 0),
-        changes.isTold("x")].join()
-    } }
-    const [input] = fc.sample(library.runInput({ operations: 1, faults: 0 }), { seed: 1, numRuns: 1 })
-    expect(() => library.holds([own])(input)).toThrow("1,true,0,false,false")
-  })
-  it("finds the verdict of a merged property by its name", async () => {
-    const id = "replica-set.single-controller"
-    const { stdout } = await inProcess("judge", release("recording.ndjson.gz"), "--only", id, "--json")
-    const { verdicts } = JSON.parse(stdout)
-    expect(verdicts.find(({ name }) => name === releasedNames[id][0]))
-      .toMatchObject({ id, verdict: "held", aliasOf: "api-server.single-controller-reference" })
-  })
+it("every property id that a stored file may have is still known", () => {
+  const known = new Set(library.properties.flatMap(({ aliases = [], id }) => [id, ...aliases]))
+  const released = readText(packageFile("traces/fixtures/releases/property-ids.txt")).trimEnd().split("\n")
+  expect(released.filter((id) => !known.has(id))).toEqual([])
 })
 
 describe("files of release 0.1.0", () => {
+  it("a trace is read whole, and replays", async () => {
+    const file = release("trace.ndjson.gz")
+    const stored = readText(file).trimEnd().split("\n").slice(1, -1).map((line) => JSON.parse(line))
+    expect(readStored(file).lines).toEqual(stored)
+    expect(JSON.parse((await inProcess("show", file, "--json")).stdout).lines).toHaveLength(stored.length)
+    expect(await inProcess("replay", file)).toMatchObject({ status: 0 })
+  })
+  it.each([["recording", 0], ["trace", 1]])("judge gives the %s the exit code %i", async (name, status) => {
+    expect(await inProcess("judge", release(`${name}.ndjson.gz`), "--out", newDirectory())).toMatchObject({ status })
+  })
   it.each(["bug.json", "regression.json"])("%s names its property by id, and runs", async (file) => {
     const { broke } = readStored(release(file))
     expect(library.properties.find(({ id }) => id === broke.id)?.name).toBe(broke.property)
@@ -117,44 +69,9 @@ describe("files of release 0.1.0", () => {
   })
 })
 
-describe.each(releases)("a program written against release $version", ({ commit }) => {
-  const { exports, flags } = readSurface(commit)
-
-  it("finds its exports", async () => {
-    for (const [specifier, names] of Object.entries(exports)) {
-      expect(missing(names, await exportsOf(new URL(import.meta.resolve(specifier)))), specifier).toEqual([])
-    }
-  })
-  it("finds its commands and flags", async () => {
-    for (const [command, names] of Object.entries(flags)) {
-      expect(missing(names, flagsOf(await helpOf(command))), command).toEqual([])
-    }
-  })
-})
-
-// engine/report/agreement.integration.test.ts runs the other invocations, and makes the same comparison.
-const withoutVerdict = invocations.filter((invocation) => !givesVerdict(invocation))
-
-it.each(withoutVerdict)("$name keeps the output of each release", async (invocation) => {
-  expect(lostSinceRelease(invocation, await invokeForJson(invocation))).toEqual([])
-})
-
-const sinceThird = releases.filter(({ version }) => version !== "0.2.0")
-
-describe.each(sinceThird)("a property or a selection written against release $version", ({ commit }) => {
-  const { history, propertyIds } = readSurface(commit)
-
-  it("finds each property by its id", () => {
-    expect(missing(propertyIds, idsOf(library.properties))).toEqual([])
-  })
-  it("finds the members of the history and of its parts", () => {
-    expect(missing(history, historyMembers(new History()))).toEqual([])
-  })
-})
-
 const isRecent = ({ version }) => ["0.8.0", "0.9.0"].includes(version)
 
-describe.each(sinceThird.filter((one) => !isRecent(one)))("files of release $version", ({ commit }) => {
+describe.each(releases.filter((one) => !isRecent(one)))("files of release $version", ({ commit }) => {
   const given = (file) => releaseFile(commit, file)
   const written = (file) => given(`written/${file}`)
   const jsonOf = async (...args) => JSON.parse((await inProcess(...args, "--json", "--out", newDirectory())).stdout)

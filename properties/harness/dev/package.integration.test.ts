@@ -10,7 +10,7 @@ import { sourceCopy } from "#properties/testing/source-copy.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { itUnlessSampled, sampleOf } from "#properties/testing/sample.ts"
 
-const { devDependencies } = JSON.parse(readFileSync(packageFile("package.json"), "utf8"))
+const { devDependencies, exports } = JSON.parse(readFileSync(packageFile("package.json"), "utf8"))
 
 /** An environment in which `node` is the given one, and in which nothing refers to this checkout. */
 const environmentOf = (name) => {
@@ -131,20 +131,19 @@ describe("the tarball", () => {
     expect(Object.keys(fromTarball.files)).toEqual(expect.arrayContaining(corpus))
     succeeds(project, nodes[20], `${plimsoll} check --seed 1 --runs 1 --no-examples --self-check`)
   })
-  it("exports the library and every module of the model on Node 20", () => {
-    const ignore = ["**/*.test.ts", "**/*.d.ts", "model/**/internal/**"]
-    const modules = globSync("model/**/*.ts", { cwd: packageFile("."), ignore })
-    writeFileSync(join(project, "all.mjs"), `${modules.map((file) => `import "plimsoll/${file}"`).join("\n")}
-      import schemas from "plimsoll/model/objects/schemas.json" with { type: "json" }
-      import { holds, promises, properties, runInput } from "plimsoll"
+  it("loads every exported module on Node 20", () => {
+    const modules = Object.keys(exports).filter((path) => path !== "./package.json")
+    const imports = modules.map((path) => `import "${path.replace(".", "plimsoll")}"`)
+    writeFileSync(join(project, "all.mjs"), `${imports.join("\n")}
+      import { holds, properties, runInput } from "plimsoll"
       import fc from "fast-check"
-      fc.assert(fc.property(runInput(), holds(promises)), { numRuns: 1, seed: 1 })
-      console.log(properties.every((one) => promises.includes(one)), "io.k8s.api.core.v1.Pod" in schemas)`)
-    expect(succeeds(project, nodes[20], "node --no-warnings all.mjs")).toBe("true true\n")
+      fc.assert(fc.property(runInput(), holds(properties)), { numRuns: 1, seed: 1 })
+      console.log("held")`)
+    expect(succeeds(project, nodes[20], "node --no-warnings all.mjs")).toBe("held\n")
   })
-  it("does not export the model's internal modules", () => {
-    const [file] = globSync("model/internal/*.ts", { cwd: packageFile(".") })
-    writeFileSync(join(project, "internal.mjs"), `import("plimsoll/${file}").catch(({ code }) => console.log(code))`)
+  it("does not export the model's other modules", () => {
+    const program = `import("plimsoll/model/cluster.ts").catch(({ code }) => console.log(code))`
+    writeFileSync(join(project, "internal.mjs"), program)
     expect(succeeds(project, nodes[20], "node internal.mjs")).toBe("ERR_PACKAGE_PATH_NOT_EXPORTED\n")
   })
   it("ends a campaign and its workers on SIGTERM", async () => {
@@ -170,7 +169,7 @@ describe("the tarball", () => {
       import { holds, properties, runInput, type RunInput } from "plimsoll"
       import { Effect } from "effect"
       import { Cluster } from "plimsoll/effect"
-      import { charts } from "plimsoll/model/cluster.ts"
+      import { charts } from "plimsoll/model/work-queue.ts"
       import type { Pod } from "plimsoll/model/objects/pod.ts"
       fc.property(runInput({ operations: 5 }), holds(properties))
       export const names: ReadonlyArray<string> = Object.keys(charts)

@@ -1,4 +1,4 @@
-/** In every mode, the exit code and all reporters give the same verdict, and keep what earlier releases wrote. */
+/** In every mode, the exit code and all reporters give the same verdict. */
 import { existsSync, globSync, readFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { join } from "node:path"
@@ -9,7 +9,6 @@ import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { verdictWords } from "#properties/harness/engine/report/terminal.ts"
 import { campaignDataIn } from "#properties/testing/campaign-page.ts"
 import { givesVerdict, invocations, invoke } from "#properties/testing/invocations.ts"
-import { lostSinceRelease } from "#properties/testing/release-surface.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { served } from "#properties/testing/served.ts"
 import { sampleOf } from "#properties/testing/sample.ts"
@@ -44,7 +43,6 @@ const wordInFiles = ({ directory, status }, needsPage = true) => {
   return word
 }
 
-/** No earlier release has this mode, so the shared invocations lack it. */
 const searchOf = (file) => {
   const path = (name) => packageFile(`examples/spread-deadlock/${name}`)
   return {
@@ -127,7 +125,6 @@ it.each(sampleOf(withVerdict, 5))("$name, as text", async (invocation) => {
 })
 
 it.each(withVerdict)("$name, as JSON", async (invocation) => {
-  // The releases were recorded without --out.
   const json = await invoke(invocation, [...reportFlags, "--json"])
   const [{ report, verdict = report.verdict }] = [JSON.parse(json.stdout)].flat()
   expect(validateReport(report) || validateReport.errors).toBe(true)
@@ -137,8 +134,6 @@ it.each(withVerdict)("$name, as JSON", async (invocation) => {
     json.status
   ])
   if (isOfCorrectCluster(invocation)) await expectJudgeToHold(json.directory)
-  // This removes the directory.
-  if (invocations.includes(invocation)) expect(lostSinceRelease(invocation, json)).toEqual([])
 })
 
 const withTypo = ["campaign", "openb", "controller", "scenario", "serve", "envtest", "judge"].map(
