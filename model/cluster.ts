@@ -14,8 +14,6 @@ import { nodeReplacement } from "#model/cluster/node-replacement.ts"
 import { podProbing } from "#model/cluster/pod-probing.ts"
 import { podTermination } from "#model/cluster/pod-termination.ts"
 import { raftElection } from "#model/cluster/raft-election.ts"
-import { rollingUpdate } from "#model/cluster/rolling-update.ts"
-import { scheduling } from "#model/cluster/scheduling.ts"
 import { serviceEndpoints } from "#model/cluster/service-endpoints.ts"
 import { statefulSetIdentity } from "#model/cluster/stateful-set-identity.ts"
 import { volumeAttachment } from "#model/cluster/volume-attachment.ts"
@@ -46,9 +44,6 @@ export const charts: Readonly<Record<string, AnyStateMachine>> = {
   ...kubeProxy, ...cloudProvider, ...cloudControllerManager, ...storage
 } as {}
 
-/** The charts that a simulated run can reach. */
-export const ownCharts: Readonly<Record<string, AnyStateMachine>> = charts
-
 /** What `plimsoll model-check` searches, from small to large. */
 export const scopes: ReadonlyArray<Scope> = [
   podTermination({ program: "server", crashes: 1, losses: 1 }),
@@ -61,18 +56,11 @@ export const scopes: ReadonlyArray<Scope> = [
   cronJobConcurrency({ policy: "Forbid", crashes: 2, isPrompt: true }),
   cronJobConcurrency({ policy: "Replace", crashes: 2, isPrompt: true }),
   jobTracking({ failures: 1, crashes: 1 }),
-  rollingUpdate({ losses: 1, crashes: 1 }),
   preemption({ preemptors: ["p", "q"], losses: 2 }),
   nodeReplacement({ pods: 2, deaths: 2, losses: 2, crashes: 1 }),
   statefulSetIdentity({ policy: "OrderedReady", failures: 1, crashes: 1, losses: 1 }),
   statefulSetIdentity({ policy: "Parallel", failures: 1, crashes: 1, losses: 1 }),
-  scheduling({ name: "scheduling", pods: ["p", "q"], nodes: ["n1", "n2"], crashes: 1, losses: 1 }),
   leaderElectionScope({ candidates: ["a", "b"], leaseDuration_ms: 20_000, revision_max: 2, crashes: 1, losses: 0 }),
   raftElection({ members: ["m0", "m1", "m2"], candidates: ["m0", "m1"], term_max: 2, crashes: 1, losses: 0,
     duplicates: 0 })
 ]
-
-/** The deprecated scopes, each with the scope of composition.ts that searches the real rules in its place. */
-export const successors: Readonly<Record<string, string>> = {
-  "rolling-update": "deployment-rollout", scheduling: "deployment-scaling"
-}

@@ -333,29 +333,6 @@ const expectations = setup({
 
 export const charts = { "controller.sync": sync, "controller.expectations": expectations } as const
 
-// The inputs of a controller's `lawful(object, owned, written)`, which relates what it observed to what it wrote.
-
-/** The writes of a sync so far, including failed ones. */
-export interface Written<Owned extends ApiObject> {
-  readonly creations: number
-  /** The UIDs of the objects whose deletion the sync has requested. */
-  readonly deletions: ReadonlySet<string>
-  /** True if a creation or deletion has failed. */
-  readonly hasFailed: boolean
-  /** The latest write. */
-  readonly last: {
-    readonly verb: "create" | "update" | "patch" | "delete" | "deletecollection"
-    readonly resource: string
-    readonly subresource?: string
-    /** The committed object; absent for a failed write or a deletion. */
-    readonly object?: Owned | ApiObject
-    /** The object before the write. */
-    readonly previous?: Owned | ApiObject
-  }
-  /** The controller's wall clock; absent when clocks disagree. */
-  readonly now_ms: number | undefined
-}
-
 export const controllerOf = (
   { metadata }: { readonly metadata: { readonly ownerReferences?: ReadonlyArray<OwnerReference> } }
 ): OwnerReference | undefined =>

@@ -1,7 +1,7 @@
 /** What label selectors of a request match. */
 import { describe, expect, it } from "vitest"
 import { parseSelector } from "#impl/api-server/selectors.ts"
-import { examplePod } from "#model/objects/examples.ts"
+import { examplePod } from "#properties/testing/example-objects.ts"
 
 const matches = (labelSelector: string, labels: Readonly<Record<string, string>>) => {
   const selector = parseSelector({ resource: "pods", labelSelector })

@@ -5,7 +5,7 @@ import { parseSelector, type Selection } from "#impl/api-server/selectors.ts"
 import { type CacheEvent, indexesOf, eventTypeFor, WatchCache } from "#impl/api-server/watch-cache.ts"
 import { historyEvents_min, historyKept_ms } from "#model/limits/api-server.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import { examplePod } from "#model/objects/examples.ts"
+import { examplePod } from "#properties/testing/example-objects.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
 const podOf = (name: string, node: string, app: string, revision: number): Pod =>

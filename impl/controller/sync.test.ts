@@ -1,7 +1,7 @@
 import { Effect } from "effect"
 import { expect, it } from "vitest"
 import { type Shared, Sync } from "#impl/controller/sync.ts"
-import { examplePod } from "#model/objects/examples.ts"
+import { examplePod } from "#properties/testing/example-objects.ts"
 import type { Job } from "#model/objects/job.ts"
 
 const job = { metadata: { name: "work", namespace: "default", uid: "j" } } as Job

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { surplusOf } from "#impl/controllers/pod-gc.ts"
-import { examplePod } from "#model/objects/examples.ts"
+import { examplePod } from "#properties/testing/example-objects.ts"
 
 const terminated = new Map([
   examplePod({ name: "b", createdAt_ms: 1_000 }, {}, { phase: "Succeeded" }),

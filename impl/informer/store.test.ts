@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { Store } from "#impl/informer/store.ts"
-import { exampleNode } from "#model/objects/examples.ts"
+import { exampleNode } from "#properties/testing/example-objects.ts"
 import type { Node } from "#model/objects/node.ts"
 import { digestPlus } from "#model/objects/digest.ts"
 

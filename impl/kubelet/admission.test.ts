@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { admit, type NodeInfo } from "#impl/kubelet/admission.ts"
-import { examplePod } from "#model/objects/examples.ts"
+import { examplePod } from "#properties/testing/example-objects.ts"
 
 const node: NodeInfo = { name: "n", labels: {}, allocatable: { cpu: "1", memory: "1Gi", pods: "1" },
   pressures: { memory: false, disk: false, pid: false }, isShuttingDown: false }

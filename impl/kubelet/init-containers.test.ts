@@ -3,7 +3,7 @@ import { actionsFor } from "#impl/kubelet/actions.ts"
 import type { PodView } from "#impl/kubelet/runtime-client.ts"
 import { shouldRestart } from "#impl/kubelet/runs.ts"
 import type { ContainerState } from "#impl/ports/runtime.ts"
-import { examplePod } from "#model/objects/examples.ts"
+import { examplePod } from "#properties/testing/example-objects.ts"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
 
 const labels = { uid: "u", namespace: "default", name: "p" }

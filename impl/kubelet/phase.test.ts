@@ -6,7 +6,7 @@ import { sameStatus, statusFor } from "#impl/kubelet/phase.ts"
 import type { PodView } from "#impl/kubelet/runtime-client.ts"
 import { shouldRestart } from "#impl/kubelet/runs.ts"
 import type { ContainerState } from "#impl/ports/runtime.ts"
-import { examplePod } from "#model/objects/examples.ts"
+import { examplePod } from "#properties/testing/example-objects.ts"
 import type { GivenPodSpec, Pod, PodStatus } from "#model/objects/pod.ts"
 
 const server = { kind: "server" } as const

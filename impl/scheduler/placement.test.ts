@@ -5,7 +5,7 @@ import { podInfo } from "#impl/scheduler/node-info.ts"
 import { PodFilters, feasibleNodesToFind, Placer } from "#impl/scheduler/placement.ts"
 import { best, defaultPlugins } from "#impl/scheduler/plugins.ts"
 import type { Volumes } from "#impl/scheduler/volumes.ts"
-import { exampleNode, examplePod } from "#model/objects/examples.ts"
+import { exampleNode, examplePod } from "#properties/testing/example-objects.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { GivenPodSpec, Pod } from "#model/objects/pod.ts"
 

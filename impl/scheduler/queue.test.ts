@@ -3,7 +3,7 @@ import type { Process } from "#impl/ports.ts"
 import { emptyNodeInfo, readNode } from "#impl/scheduler/node-info.ts"
 import { nodeResourcesFit } from "#impl/scheduler/plugins/node-resources-fit.ts"
 import { defaultQueueParts, SchedulingQueue } from "#impl/scheduler/queue.ts"
-import { exampleNode, examplePod } from "#model/objects/examples.ts"
+import { exampleNode, examplePod } from "#properties/testing/example-objects.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
 const pod = (name: string, priority = 0): Pod => examplePod({ name }, { priority })

@@ -107,6 +107,3 @@ export const terminating = {
 
 export const removed =
   { description: "Removed from storage. Its UID is never reused.", type: "final", tags: "gone" } as const
-
-/** @deprecated Use `hasDeletionTimestamp`. */
-export const isGoing = hasDeletionTimestamp

@@ -217,9 +217,6 @@ export const changeRules: Rules<Change> = [
 /** Validates an update of any kind: same identity, a later revision, and a permitted, non-empty change. */
 export const isLawfulChange: (...change: Change) => boolean = allHold(changeRules)
 
-/** @deprecated Use `firstCause` with `changeRules`. */
-export const changeFault = (event: Updated): string => isUnchanged(event) ? noChange : wrongGeneration
-
 const removal: Rules<[before: Remembered, event: ObjectEvent]> = [
   ...succession,
   ["its final state has a different generation", (before, event) => metaOf(event).generation === before.generation],

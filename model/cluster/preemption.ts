@@ -7,7 +7,7 @@
  * Source: pkg/scheduler/framework/preemption, plugins/defaultpreemption, schedule_one.go, v1.36.
  *
  * A cycle that finds no node selects its victims in the same step. The scheduler never crashes here: after a crash a
- * forgotten binding may still arrive (scope scheduling), and only kubelet admission then prevents an overcommit.
+ * forgotten binding may still arrive, and only kubelet admission then prevents an overcommit.
  */
 import { setup } from "xstate"
 import { podCreated, podDeleted, podUpdated, type PodVersion } from "#model/cluster/objects.ts"
@@ -146,7 +146,7 @@ const channelsOf = (pod: string): Readonly<Record<string, Channel>> => {
     [`preempt ${pod}`]: joint("cycle", `preemption ${pod}`, { "scheduling.failed": ifOwnPod(began) }),
     [`assume ${pod}`]: joint("cycle", `cache ${pod}`, {
       "scheduling.placed": ifOwnPod(({ node }) => ({ type: "schedulerCache.assumed", node, requests: { pods: 1 } })) }),
-    // A binding is resent until it gets a response. The scope scheduling covers its failures.
+    // A binding is resent until it gets a response.
     [`bind ${pod}`]: { from: `cache ${pod}`, to: `pod ${pod}`, kind: "datagram", capacity: 2, sends: {
       "schedulerCache.assumed": ({ event: { node } }) =>
         podUpdated(pod, { revision: 1 }, { revision: 2, node: node as string }) } },

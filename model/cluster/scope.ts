@@ -34,9 +34,6 @@ export interface LocalStep {
   readonly if?: (at: At) => boolean
 }
 
-/** @deprecated Use `LocalStep`. */
-export type Deed = LocalStep
-
 export interface Component {
   readonly chart: AnyStateMachine
   readonly limits?: object

@@ -1,5 +1,7 @@
 import { expect, it } from "vitest"
-import { followsTemplate } from "#model/controller/template.ts"
+import { differenceFromTemplate } from "#model/controller/template.ts"
+
+const followsTemplate = (pod, template) => differenceFromTemplate(pod, template) === undefined
 
 const withGrace = (terminationGracePeriodSeconds) => ({
   metadata: { annotations: {}, finalizers: [], labels: {} },

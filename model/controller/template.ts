@@ -51,9 +51,6 @@ export const differenceFromTemplate = (pod: Pod, { metadata, spec }: PodTemplate
   )
 }
 
-export const followsTemplate = (pod: Pod, template: PodTemplate): boolean =>
-  differenceFromTemplate(pod, template) === undefined
-
 /** A generated name begins with the owner's name and a hyphen. */
 export const differenceOfName = (owner: ApiObject, pod: Pod): Difference | undefined => {
   if (isNamedAfter(owner, pod)) return undefined

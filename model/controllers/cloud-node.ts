@@ -83,8 +83,6 @@ export const initializationTo = ({ metadata, spec }: Node): Initialization => ({
 /** What the update that removes the taint requires in vain; undefined if it is valid. */
 export const invalidInitialization = (before: Node, after: Node, known: Known | undefined): string | undefined =>
   unmetRequirement([addsInstanceData], { node: before, instance: known, refusals: [] }, initializationTo(after))
-/** @deprecated Use `invalidInitialization`. */
-export const lawfulStart = invalidInitialization
 
 const due = ({ instance, node }: View): ReadonlyArray<Work<Write>> =>
   isUninitialised(node) && instance !== undefined

@@ -16,8 +16,6 @@ import { isSelected } from "#model/controller.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 
-export { whyInvalid as lawful } from "#model/controllers/replica-set/invalid-write.ts"
-
 /** The replica counts in the status are consistent with each other. */
 const addsUp = ({ status }: ReplicaSet): boolean => {
   const { availableReplicas = 0, fullyLabeledReplicas: labelled = 0, readyReplicas = 0, replicas } = status

@@ -6,16 +6,8 @@
  * Errors: as for a ReplicaSet.
  * Source: kubernetes.io, "ReplicationController".
  */
-import type { Written } from "#model/controller.ts"
 import * as replicaSet from "#model/controllers/replica-set.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { asReplicaSet, type ReplicationController } from "#model/objects/replication-controller.ts"
 
 export const selects = (owner: ReplicationController, pod: Pod): boolean => replicaSet.selects(asReplicaSet(owner), pod)
-
-/** Says why the latest write is invalid; undefined if it is valid. */
-export const lawful = (
-  owner: ReplicationController,
-  pods: ReadonlyArray<Pod>,
-  written: Written<Pod>
-): string | undefined => replicaSet.lawful(asReplicaSet(owner), pods, written, "replicationcontrollers")

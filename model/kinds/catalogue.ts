@@ -32,7 +32,7 @@ export interface Manifest {
   readonly spec?: unknown
 }
 
-export const builtInResources: ReadonlyArray<string> = [...new Set([...typedResources, ...storedResources])]
+export const builtInResources: ReadonlyArray<string> = [...typedResources, ...storedResources]
 
 /** Undefined for a custom or unknown resource. */
 export const builtInKind = (resource: string): Kind | undefined =>
@@ -51,7 +51,7 @@ export const definitions = "customresourcedefinitions" as Resource
 export const isCustom = (resource: string): boolean => resource.includes(".") && !resource.includes("@")
 /** Whether the text names a kind that is only stored, or could name a custom resource, whose group has a dot. */
 export const isOpenResource = (text: string): boolean =>
-  (isStoredResource(text) && !isResource(text))
+  isStoredResource(text)
   || (/^[a-z0-9-]+(\.[a-z0-9-]+){2,}$/.test(text) && !/\.(created|updated|deleted)$/.test(text))
 export const isNamespaced = (resource: string): boolean => builtInKind(resource)?.namespaced === true
 

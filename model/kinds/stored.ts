@@ -5,7 +5,7 @@
  * Source: discovery of a kube-apiserver 1.36.3; PrepareForCreate and PrepareForUpdate of each kind's strategy in
  * kubernetes pkg/registry, v1.36 (generations).
  */
-import { type Generations, type Kind, kinds } from "#model/kinds.ts"
+import type { Generations, Kind } from "#model/kinds.ts"
 import { guaranteedMeta } from "#model/objects/metadata.ts"
 
 const row = (
@@ -23,9 +23,6 @@ const rbac = "rbac.authorization.k8s.io"
 const storage = "storage.k8s.io"
 
 export const storedKinds = {
-  /** @deprecated This kind is simulated: use `kinds.replicationcontrollers`. */
-  replicationcontrollers: row("", "ReplicationController", "Namespaced", "spec",
-    { shortNames: ["rc"], subresources: ["scale", "status"] }),
   endpoints: row("", "Endpoints", "Namespaced", "given", { shortNames: ["ep"] }),
   events: row("", "Event", "Namespaced", "given", { shortNames: ["ev"], selectableFields: [
     ...["kind", "namespace", "name", "uid", "apiVersion", "resourceVersion", "fieldPath"]
@@ -53,11 +50,6 @@ export const storedKinds = {
   validatingadmissionpolicybindings: row(admission, "ValidatingAdmissionPolicyBinding", "Cluster", "spec"),
   validatingwebhookconfigurations: row(admission, "ValidatingWebhookConfiguration", "Cluster", "given"),
   runtimeclasses: row("node.k8s.io", "RuntimeClass", "Cluster", "given"),
-  /** @deprecated These four kinds are simulated: use `kinds`. */
-  deviceclasses: kinds.deviceclasses,
-  resourceclaims: kinds.resourceclaims,
-  resourceclaimtemplates: kinds.resourceclaimtemplates,
-  resourceslices: kinds.resourceslices,
   flowschemas: row(flowControl, "FlowSchema", "Cluster", "spec", withStatus),
   prioritylevelconfigurations: row(flowControl, "PriorityLevelConfiguration", "Cluster", "spec", withStatus),
   customresourcedefinitions: row("apiextensions.k8s.io", "CustomResourceDefinition", "Cluster", "spec", {

@@ -20,7 +20,6 @@ export type ObjectMeta = With<GivenMeta, "name" | "uid" | "resourceVersion" | "c
 export type NamespacedMeta = With<ObjectMeta, "namespace">
 export type OwnerReference = Schemas["io.k8s.apimachinery.pkg.apis.meta.v1.OwnerReference"]
 export type LabelSelector = Schemas["io.k8s.apimachinery.pkg.apis.meta.v1.LabelSelector"]
-export type Condition = Schemas["io.k8s.apimachinery.pkg.apis.meta.v1.Condition"]
 
 /** Paths of the metadata that every stored object has. */
 export const guaranteedMeta = ["metadata.name", "metadata.uid", "metadata.resourceVersion",

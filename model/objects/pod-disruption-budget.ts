@@ -54,8 +54,6 @@ export const withDisruptionAllowed = (status: Status, now_ms: number, failure?: 
   }
   return { ...status, conditions: withCondition(conditions, condition) }
 }
-/** @deprecated Use `withDisruptionAllowed`. */
-export const told = withDisruptionAllowed
 
 const validateShare = (value: number | string | undefined, field: string): Causes => {
   if (typeof value !== "string") return notNegative(field, value)

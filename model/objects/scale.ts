@@ -4,7 +4,7 @@
  * Source: ScaleSpec and ScaleStatus in apis/autoscaling/v1; registry/apps/{deployment,replicaset}/storage ScaleREST,
  * apiextensions-apiserver registry/customresource/etcd.go, v1.36.
  */
-import { type ApiObject, isResource, type Kind, kinds, type Resource } from "#model/kinds.ts"
+import type { ApiObject, Kind } from "#model/kinds.ts"
 import { type Causes, notNegative } from "#model/objects/causes.ts"
 import { selectorText } from "#model/objects/label-selector.ts"
 import type { LabelSelector, Schemas } from "#model/objects/metadata.ts"
@@ -42,9 +42,6 @@ export const valueAt = (object: unknown, path: string): unknown =>
 const withValue = (object: unknown, [key, ...rest]: ReadonlyArray<string>, value: unknown): unknown =>
   key === undefined ? value
     : { ...object as Fields, [key]: withValue(ownValue((object ?? {}) as Fields, key), rest, value) }
-
-export const hasScale = (resource: Resource): boolean =>
-  isResource(resource) && kinds[resource].subresources.includes("scale")
 
 /** A custom object has its selector as a string, and a ReplicationController as a map of labels. */
 const selectorOf = (object: ApiObject, paths: ScalePaths): string => {

@@ -25,6 +25,3 @@ export const validateServiceAccountUpdate = (account: ServiceAccount, existing: 
 export const withSecretNamesOnly = (account: ServiceAccount): ServiceAccount =>
   account.secrets === undefined ? account
   : { ...account, secrets: account.secrets.map(({ name }) => name === undefined ? {} : { name }) }
-
-/** @deprecated Use `withSecretNamesOnly`. */
-export const withoutStrangeSecrets = withSecretNamesOnly

@@ -85,8 +85,3 @@ export class SmallMap<Key, Value> {
     this.#count = 0
   }
 }
-
-/** @deprecated Use `SmallMap`. */
-export const Few = SmallMap
-/** @deprecated Use `SmallMap`. */
-export type Few<Key, Value> = SmallMap<Key, Value>

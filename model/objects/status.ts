@@ -8,8 +8,6 @@ export type StatusReason =
   | "Timeout" | "NotAcceptable" | "UnsupportedMediaType" | "RequestEntityTooLarge"
 
 type Published = Schemas["io.k8s.apimachinery.pkg.apis.meta.v1.Status"]
-export type StatusCause = Schemas["io.k8s.apimachinery.pkg.apis.meta.v1.StatusCause"]
-export type StatusDetails = Schemas["io.k8s.apimachinery.pkg.apis.meta.v1.StatusDetails"]
 export type Status = Omit<With<Published, "code" | "status">, "reason"> & { readonly reason?: StatusReason }
 
 /** Whether a response is a Status instead of an object. */

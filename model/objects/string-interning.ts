@@ -29,6 +29,3 @@ export const interned = (join: Join): Join => {
 export const slashed = interned((first, second) => `${first}/${second}`)
 /** "first second" */
 export const spaced = interned((first, second) => `${first} ${second}`)
-
-/** @deprecated Use `interned`. */
-export const joining = interned

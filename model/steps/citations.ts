@@ -39,6 +39,3 @@ export const stepsOfCondition = (component: string, rule: string, condition: str
 
 export const stepsOfWork = (component: string, name: string): ReadonlyArray<string> =>
   idsWhere(citableBy(component), ({ work }) => work?.includes(name))
-
-export const stepsOfProperty = (id: string): ReadonlyArray<string> =>
-  idsWhere(allSteps.values(), ({ properties }) => properties?.includes(id))

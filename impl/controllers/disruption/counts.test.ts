@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { computeStatus } from "#impl/controllers/disruption/counts.ts"
-import { examplePod } from "#model/objects/examples.ts"
+import { examplePod } from "#properties/testing/example-objects.ts"
 import type { PodDisruptionBudget } from "#model/objects/pod-disruption-budget.ts"
 
 it("a budget with neither minAvailable nor maxUnavailable allows no disruption", () => {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest"
 import { emptyNodeInfo, podInfo, readNode } from "#impl/scheduler/node-info.ts"
 import { podTopologySpread } from "#impl/scheduler/plugins/pod-topology-spread.ts"
-import { exampleNode, examplePod } from "#model/objects/examples.ts"
+import { exampleNode, examplePod } from "#properties/testing/example-objects.ts"
 
 const pod = podInfo(examplePod({ name: "p" },
   { topologySpreadConstraints: [{ maxSkew: 1, topologyKey: "zone", whenUnsatisfiable: "DoNotSchedule" }] }))

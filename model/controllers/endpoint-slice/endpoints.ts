@@ -5,9 +5,8 @@
  *         publishNotReadyAddresses); invariants 98 to 100. Written from the documentation, not from the code.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { type Difference, differenceAt, differenceText, valueText } from "#model/difference.ts"
+import { type Difference, differenceAt, valueText } from "#model/difference.ts"
 import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
-import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { Service, ServicePort } from "#model/objects/service.ts"
 import { isOver, isReady } from "#model/pod/phase.ts"
@@ -83,15 +82,6 @@ export const differenceOfEndpoint = (endpoint: Endpoint, service: Service, pod: 
     ?? differenceAt("targetRef.namespace", targetRef?.namespace, pod.metadata.namespace)
 }
 
-/** Says how the endpoint contradicts its pod; undefined if it does not. */
-export const wrongEndpoint = (endpoint: Endpoint, service: Service, pod: Pod): string | undefined => {
-  const difference = differenceOfEndpoint(endpoint, service, pod)
-  return difference && differenceText(difference)
-}
-/** The endpoint has its Node's zone, or none if the Node has no zone or is unknown. */
-export const isInZone = ({ zone }: Endpoint, node: Node | undefined): boolean =>
-  (node?.metadata.labels?.["topology.kubernetes.io/zone"] ?? "") === (zone ?? "")
-
 /** The pod's port number for a Service port. A named targetPort is resolved through the containers' ports. */
 const numberIn = ({ spec: { containers, initContainers = [] } }: Pod, port: ServicePort): number | undefined => {
   const { protocol, targetPort } = port
@@ -119,8 +109,3 @@ export const portsWanted = ({ spec: { ports = [] } }: Service, pod: Pod): string
 export const portsListed = ({ ports }: EndpointSlice): string =>
   portTexts((ports ?? []).map(({ appProtocol, name, port, protocol }) =>
     `${name ?? ""}:${port}/${protocol ?? "TCP"}${suffixOf(appProtocol)}`))
-
-/** @deprecated Use `needsSlices`. */
-export const isTended = needsSlices
-/** @deprecated Use `portsListed`. */
-export const portsTold = portsListed

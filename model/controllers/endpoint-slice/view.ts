@@ -154,20 +154,12 @@ export const differenceFromPod = (view: View, slice: EndpointSlice, endpoint: En
   return ports && { ...ports, cause: pod }
 }
 
-/** Says how the endpoint of this slice contradicts its pod. Undefined if it does not. */
-export const contradiction = (view: View, slice: EndpointSlice, endpoint: Endpoint): string | undefined => {
-  const difference = differenceFromPod(view, slice, endpoint)
-  return difference && differenceText(difference)
-}
-
 export const differenceOfLabels = ({ service }: View, { metadata }: EndpointSlice): Difference | undefined =>
   differenceAt(
     "metadata.labels",
     { ...metadata.labels, [headlessLabel]: "" },
     { ...labelsWanted(service), [headlessLabel]: "" }
   )
-
-export const hasLabels = (view: View, slice: EndpointSlice): boolean => differenceOfLabels(view, slice) === undefined
 
 export const differenceOfOwner = ({ service }: View, slice: EndpointSlice): Difference | undefined =>
   differenceAt("metadata.ownerReferences[controller].uid", controllerOf(slice)?.uid, service.metadata.uid)

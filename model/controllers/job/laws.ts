@@ -5,7 +5,7 @@
  * Source: kubernetes apis/batch/validation ValidateJobSpecUpdate, validateJobStatus, ValidateJobStatusUpdate;
  * registry/batch/job/strategy.go getStatusValidationOptions, v1.36; invariants 88, 89, 90.
  */
-import { allHold, onlyIf, type Rules } from "#model/api-server/rules.ts"
+import { onlyIf, type Rules } from "#model/api-server/rules.ts"
 import {
   areNatural, areNotRefreshed, areSingle, conditionOf, isTrue, keeps, keepsAllBut
 } from "#model/api-server/status-laws.ts"
@@ -48,7 +48,6 @@ export const specRules: Rules<[before: Job, job: Job]> = [
     job.spec.completions === before.spec.completions
     || (isIndexed(job) && job.spec.completions === job.spec.parallelism)]
 ]
-export const specIsLawful = allHold(specRules)
 
 /** Parses a list of intervals such as "1,3-5,7". */
 export const indexesOf = (text: string): ReadonlyArray<readonly [from: number, to: number]> => text === "" ? []
@@ -82,7 +81,6 @@ export const countRules: Rules<[job: Job]> = [
   ["an index is both completed and failed", ({ status }) =>
     !overlap(status.completedIndexes ?? "", status.failedIndexes ?? "")]
 ]
-export const countsPods = allHold(countRules)
 
 /** A Job has one outcome, announced by an interim condition, and finishes with nothing left to do. */
 export const outcomeRules: Rules<[job: Job]> = [
@@ -106,7 +104,6 @@ export const outcomeRules: Rules<[job: Job]> = [
       status.startTime !== undefined || (spec.suspend === true && spec.completions === 0)]
   ])
 ]
-export const endsWell = allHold(outcomeRules)
 
 const final = ["Complete", "Failed", "FailureTarget", "SuccessCriteriaMet"] as const
 const builtIn = "kubernetes.io/job-controller"
@@ -126,7 +123,6 @@ export const statusRules: Rules<[before: Job, job: Job]> = [
     before.status.startTime === undefined || status.startTime === before.status.startTime || spec.suspend === true
     || (hasTrueCondition(before, "Suspended") && conditionOf(status.conditions, "Suspended")?.status === "False")]
 ]
-export const statusIsLawful = allHold(statusRules)
 
 /** Unless manualSelector is set, the Job selects its pods by its UID, and the template carries its UID and name. */
 const selectsItsOwn = ({ metadata: { name, uid }, spec: { manualSelector, selector, template } }: Job): boolean => {
@@ -139,4 +135,3 @@ export const creationRules: Rules<[job: Job]> = [
   ["it is created with a status", ({ status }) => Object.keys(status).length === 0],
   ["its generated selector or template labels do not carry its own UID and name", selectsItsOwn]
 ]
-export const isFresh = allHold(creationRules)

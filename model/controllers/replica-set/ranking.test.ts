@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { alone, wrongVictim } from "#model/controllers/replica-set/ranking.ts"
-import { examplePod } from "#model/objects/examples.ts"
+import { examplePod } from "#properties/testing/example-objects.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { timeOf } from "#model/objects/time.ts"
 

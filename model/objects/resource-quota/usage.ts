@@ -174,6 +174,3 @@ export const missingResources = (spec: PodSpec, names: Names): ReadonlyMap<strin
   }
   return lacking
 }
-
-/** @deprecated Use `missingResources`. */
-export const unsaid = missingResources

@@ -27,8 +27,6 @@ export interface Searched extends RuleReport {
   /** For a scope of the rules: what it is about, and its bounds. */
   readonly bounds?: string | undefined
   readonly replacedRules?: ReadonlyArray<string>
-  /** For a deprecated scope: the one that replaces it. */
-  readonly replacedBy?: string | undefined
 }
 
 const words = { holds: "held", broken: "violated", unknown: "inconclusive" } as const
@@ -38,13 +36,12 @@ export const qualifiedId = (scope: string, { id }: Pick<Verdict, "id">): string 
   id.startsWith(`${scope}.`) ? id : `${scope}.${id}`
 
 const scopeFact = (searched: Searched): Fact => {
-  const { bounds, complete, cut, replacedBy, scope, seconds, simulator, states, transitions, verdicts } = searched
+  const { bounds, complete, cut, scope, seconds, simulator, states, transitions, verdicts } = searched
   const parts = [
     `${scope}: ${plural(states, "state")}, ${plural(transitions, "transition")} in ${seconds.toFixed(1)} s`
   ]
   if (cut > 0) parts.push(`its bounds cut off ${count(cut)} steps`)
   if (!complete) parts.push("the search stopped early")
-  if (replacedBy !== undefined) parts.push(`deprecated in favour of ${replacedBy}`)
   const lines = verdicts.map(
     ({ id, kind, sentence, verdict }) =>
       `${words[verdict].padEnd(12)}  ${kind.padEnd(9)}  ${id === sentence ? "" : `${id}: `}${sentence}`

@@ -1,5 +1,5 @@
 /** plimsoll model-check: searches every reachable state of a scope of the model. */
-import { scopes as chartScopes, successors } from "#model/cluster.ts"
+import { scopes as chartScopes } from "#model/cluster.ts"
 import type { Scope } from "#model/cluster/scope.ts"
 import { ruleScopes } from "#model/composition.ts"
 import type { RuleScope } from "#model/composition/scope.ts"
@@ -111,10 +111,7 @@ export const checkModel = async (flags: ModelCheckFlags, context: ModeContext): 
         bounds: `${scope.says}; ${boundsText(scope)}`,
         replacedRules: replacedLines(scope)
       })
-    else {
-      const replacedBy = flags.file === undefined ? successors[scope.name] : undefined
-      searched.push({ ...result, seconds, verdicts: withPages(scope, result, context), replacedBy })
-    }
+    else searched.push({ ...result, seconds, verdicts: withPages(scope, result, context) })
   }
   const report = modelReport(searched, flags.file)
   return context.signal.aborted ? { ...report, undecided: ["the search was interrupted"] } : report

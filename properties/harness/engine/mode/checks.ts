@@ -1,5 +1,5 @@
 /** The checks that commands run the cluster with (all charts and properties), and recording a run as a trace. */
-import { ownCharts as charts } from "#model/cluster.ts"
+import { charts } from "#model/cluster.ts"
 import { properties } from "#properties/all.ts"
 import { Conformance } from "#properties/harness/engine/check/conformance.ts"
 import { Coverage } from "#properties/harness/engine/check/conformance/coverage.ts"

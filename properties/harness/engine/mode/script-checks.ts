@@ -1,5 +1,5 @@
 /** The checks of a run with a script: the application's properties, the user's, and on request Kubernetes' own. */
-import { charts as allCharts, ownCharts as charts } from "#model/cluster.ts"
+import { charts } from "#model/cluster.ts"
 import { requirementNames, type Script } from "#model/events/steps.ts"
 import { properties as clusterProperties } from "#properties/all.ts"
 import { applicationProperties, type CheckedScript } from "#properties/application.ts"
@@ -58,7 +58,7 @@ export const scriptChecks = (
     if (property.kind !== "sometimes") return property
     return own.includes(property) || choice.only?.includes(property.id) === true ? counted(property) : []
   })
-  const namedCharts = Object.keys(allCharts).filter((chart) => (choice.only ?? []).length > 0 && ids.has(chart))
+  const namedCharts = Object.keys(charts).filter((chart) => (choice.only ?? []).length > 0 && ids.has(chart))
   const ofCharts = namedCharts.map((chart) => chartCases(chart, checksCluster))
   return { properties: [...properties, ...ofCharts], ...checksCluster && { judge } }
 }

@@ -1,5 +1,5 @@
 /** Builds a campaign's index page, and the drawings of its chart coverage. */
-import { ownCharts } from "#model/cluster.ts"
+import { charts } from "#model/cluster.ts"
 import { type Coverage, isSimulated } from "#properties/harness/engine/check/conformance/coverage.ts"
 import { chartDrawing } from "#properties/harness/engine/pages/chart-drawing.ts"
 import { encodeBlock, pageHtml } from "#properties/harness/engine/pages/html.ts"
@@ -11,7 +11,7 @@ export const campaignPage = (data: CampaignData): string => pageHtml({
 
 export const coveredCharts = (coverage: Coverage): ReadonlyArray<CoveredChart> => {
   const counted = coverage.counts()
-  return Object.entries(ownCharts).map(([name, machine]) => {
+  return Object.entries(charts).map(([name, machine]) => {
     const drawing = chartDrawing(name, machine)
     return { drawing, counts: drawing.transitions.map(({ event }, index) =>
       isSimulated({ descriptor: event }) ? counted[name]!.transitions[index]! : null) }

@@ -11,8 +11,6 @@ import { podProbing } from "#model/cluster/pod-probing.ts"
 import { podTermination } from "#model/cluster/pod-termination.ts"
 import { preemption } from "#model/cluster/preemption.ts"
 import { raftElection } from "#model/cluster/raft-election.ts"
-import { rollingUpdate } from "#model/cluster/rolling-update.ts"
-import { scheduling } from "#model/cluster/scheduling.ts"
 import type { Component, View } from "#model/cluster/scope.ts"
 import { serviceEndpoints } from "#model/cluster/service-endpoints.ts"
 import { statefulSetIdentity } from "#model/cluster/stateful-set-identity.ts"
@@ -35,9 +33,7 @@ const counts: Readonly<Record<string, readonly [states: number, transitions: num
   "stateful-set-ordered": [12_012, 39_836, 0],
   "stateful-set-parallel": [16_014, 55_349, 0],
   "preemption": [8_117, 29_258, 0],
-  "rolling-update": [8_218, 18_885, 0],
   "node-replacement": [13_417, 49_807, 0],
-  "scheduling": [69_563, 246_113, 0],
   "leader-election": [1_067_351, 4_232_223, 1_312_785],
   "raft-election": [2_007_520, 13_161_010, 1_388_051]
 }
@@ -71,7 +67,6 @@ describe("the tabulated search agrees with XState's on the scopes", () => {
     serviceEndpoints({ changes: 2, restarts: 1, reboots: 1, refusals: 1 }),
     garbageCollection({ crashes: 0, losses: 1 }),
     preemption({ preemptors: ["p", "q"], losses: 0 }),
-    scheduling({ name: "one pod", pods: ["p"], nodes: ["n1", "n2"], crashes: 1, losses: 1 }),
     raftElection({ members, candidates: ["m0"], term_max: 1, crashes: 1, losses: 1, duplicates: 1 }),
     leaderElection({ candidates: ["a", "b"], leaseDuration_ms: 20_000, revision_max: 1, crashes: 0, losses: 0 })
   ])("$says", (scope) => {
@@ -91,14 +86,6 @@ describe("a scope detects", () => {
       "delivered: answers to a write.accepted", "5000 ms pass", "5000 ms pass", "candidate b: write.sent",
       "delivered: writes of b object.updated", "delivered: answers to b write.accepted"])
   })
-  it("a scheduler that does not list the committed pods after a restart", () => {
-    const scope = scheduling({ name: "amnesia", pods: ["p"], nodes: ["n1"], crashes: 1, losses: 0 })
-    const { then: _, ...crash } = scope.faults!.crashes!["scheduler"]!
-    const report = search({ ...scope, faults: { crashes: { scheduler: crash } } })
-    expect(report.verdicts.filter(({ kind, verdict }) => kind === "leadsTo" && verdict === "broken")
-      .map(({ sentence }) => sentence)).toEqual([
-      "a pending pod with a fitting node is eventually bound", "the scheduler comes to know of each binding"])
-  })
   it("a kube-proxy that resumes its watch after a restart, without a list", () => {
     const scope = serviceEndpoints({ changes: 1, restarts: 1, reboots: 0, refusals: 0 })
     const { then: _, ...crash } = scope.faults!.crashes!["kube-proxy"]!
@@ -114,15 +101,6 @@ describe("a scope detects", () => {
     const report = search({ ...scope, components: { ...scope.components, status: hasty } })
     expect(report.verdicts.filter(({ verdict }) => verdict === "broken").map(({ sentence }) => sentence))
       .toContain("no failure is counted twice")
-  })
-  it("a rollout that does not wait for the new pods to be available", () => {
-    const scope = rollingUpdate({ losses: 0, crashes: 0 })
-    const controller = scope.components["controller"]!
-    const hasty: Component = { ...controller, does: (view) => [...controller.does!(view),
-      { event: { type: "rollout.resized", set: "old", asked: 1 }, if: (at) => at("sets").context.new.asked > 0 }] }
-    const report = search({ ...scope, components: { ...scope.components, controller: hasty } })
-    expect(report.verdicts.filter(({ verdict }) => verdict === "broken").map(({ sentence }) => sentence))
-      .toContain("no more pods are missing than were lost")
   })
   it("a controller that detaches a volume without checking whether it is in use", () => {
     const scope = volumeAttachment({ moves: 1, deaths: 0 })

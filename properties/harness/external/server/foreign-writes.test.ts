@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from "vitest"
-import { ownCharts } from "#model/cluster.ts"
+import { charts } from "#model/cluster.ts"
 import { properties } from "#properties/all.ts"
 import { ownedParts } from "#properties/framework/foreign-writes.ts"
 import { served } from "#properties/testing/served.ts"
@@ -64,7 +64,7 @@ it("releases nothing for ordinary requests, although the API server changes a st
 it("names only charts that exist, and releases nothing of etcd or the API server", () => {
   const released = properties.filter(({ releasedBy }) => releasedBy !== undefined).map(({ id }) => id)
   for (const prefix of Object.values(ownedParts).flatMap(({ charts }) => charts)) {
-    const matched = Object.keys(ownCharts).filter((name) => name.startsWith(prefix))
+    const matched = Object.keys(charts).filter((name) => name.startsWith(prefix))
     expect(matched, prefix).not.toEqual([])
     released.push(...matched)
   }

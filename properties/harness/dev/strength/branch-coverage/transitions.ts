@@ -1,7 +1,7 @@
 /** The chart transitions that a measured campaign took, and their section of the coverage page. */
 import { globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import { ownCharts as charts } from "#model/cluster.ts"
+import { charts } from "#model/cluster.ts"
 import { Conformance } from "#properties/harness/engine/check/conformance.ts"
 import { Coverage, type CoverageCounts } from "#properties/harness/engine/check/conformance/coverage.ts"
 import { groups, reasonFor } from "#properties/harness/engine/check/conformance/unreached-reasons.ts"
