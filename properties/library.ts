@@ -11,7 +11,6 @@ import type { SessionVerdict } from "#properties/harness/external/server/verdict
 import * as option from "#properties/harness/cli/library/options.ts"
 import { shareLibrary } from "#properties/harness/engine/mode/shared-library.ts"
 import type { Property } from "#properties/framework/property.ts"
-import { releasedName } from "#properties/framework/released-names.ts"
 
 export { fault, inputOf, runInput, topology, workload } from "#properties/harness/cli/library/arbitraries.ts"
 export { holds } from "#properties/harness/cli/library/holds.ts"
@@ -38,10 +37,6 @@ shareLibrary(() => import("#properties/library.ts"))
 
 /** Every property that `plimsoll check` checks. */
 export const properties: ReadonlyArray<Property> = all
-
-/** `properties` as release 0.1.0 exported them: one that was merged into another is still found by its name. */
-export const promises: ReadonlyArray<Property> = all.flatMap((property) => [property,
-  ...(property.aliases ?? []).map((id) => ({ ...property, id, name: releasedName(id) ?? id }))])
 
 export type { CheckOptions, CheckResult }
 

@@ -160,11 +160,6 @@ export class History {
     }
   }
 
-  /** @deprecated The name of `faultFree` in release 0.1.0. */
-  get calm(): FaultFree {
-    return this.faultFree
-  }
-
   /** The simulated time of the current event, or of the current check at quiescence. */
   get at_ms(): number {
     return this.#currentEvent.at_ms
@@ -195,8 +190,6 @@ export class History {
     if (part === undefined) {
       if (this.#heard > 1) throw new Error(`${key.name} has missed events: list it in the property's "uses"`)
       this.#shared.set(key, part = make(this))
-      // Release 0.1.0 named the method `hear`.
-      part.onEvent ??= (part as unknown as { readonly hear: Part["onEvent"] }).hear
       this.#add(part)
     }
     return part as P

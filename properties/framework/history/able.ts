@@ -5,7 +5,6 @@
  * Its deadlines count on its running clock (running-clocks.ts), which the interruptions of fault-log.ts stop.
  * The same interruptions bound the views of a client (client-views.ts).
  */
-import type { Line } from "#model/events.ts"
 import { machineOf } from "#properties/framework/faults.ts"
 import { caughtUp_ms, elected_ms, reported_ms, sync_ms, viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { type ClientKind, externalProcessOf, kindOfProcess } from "#properties/framework/history/clients.ts"
@@ -275,14 +274,5 @@ export class Able {
       if (to_ms - from_ms > brief_ms) since_ms = Math.max(since_ms, to_ms)
     }
     return since_ms
-  }
-
-  /** @deprecated Until release 0.4.0 it tracked the faults itself. */
-  get hears(): FaultLog["hears"] {
-    return this.#log.hears
-  }
-  /** @deprecated Until release 0.4.0 it tracked the faults itself. */
-  onEvent(line: Line): void {
-    this.#log.onEvent(line)
   }
 }

@@ -49,10 +49,6 @@ export class Changes {
   includes(resource: string): boolean {
     return this.#kinds.has(resource)
   }
-  /** @deprecated The name of `includes` in release 0.1.0. */
-  isTold(resource: string): boolean {
-    return this.includes(resource)
-  }
   at(revision: number): Change | undefined {
     const change = this.#byRevision.get(revision)
     return change === undefined || change.seq > this.#moment.seq ? undefined : change

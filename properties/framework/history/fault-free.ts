@@ -1,5 +1,4 @@
 /** How long the cluster has been fault-free, and which assumptions no fault has invalidated yet. */
-import type { Line } from "#model/events.ts"
 import { caughtUp_ms, reconnected_ms } from "#properties/framework/history/bounds.ts"
 import type { FaultLog } from "#properties/framework/history/fault-log.ts"
 
@@ -41,27 +40,5 @@ export class FaultFree {
   hadLasted(ms: number, at_ms: number): boolean {
     const since_ms = this.since_ms
     return since_ms !== undefined && at_ms - since_ms >= ms
-  }
-
-  /** @deprecated The name of `isSinceStart` in release 0.1.0. */
-  get isUntouched(): boolean {
-    return this.isSinceStart
-  }
-  /** @deprecated The name of `since_ms` in release 0.1.0. */
-  get wellSince_ms(): number | undefined {
-    return this.since_ms
-  }
-  /** @deprecated The name of `hadLasted` in release 0.1.0. */
-  wasWellFor(ms: number, at_ms: number): boolean {
-    return this.hadLasted(ms, at_ms)
-  }
-
-  /** @deprecated Until release 0.4.0 it tracked the faults itself. */
-  get hears(): FaultLog["hears"] {
-    return this.#log.hears
-  }
-  /** @deprecated Until release 0.4.0 it tracked the faults itself. */
-  onEvent(line: Line): void {
-    this.#log.onEvent(line)
   }
 }

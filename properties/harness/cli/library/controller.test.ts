@@ -67,7 +67,8 @@ describe("the faults", () => {
     }, { memory: () => new Set() })
     const ready = eventually({ id: "app.ready", says: "every App is ready", each: apps,
       check: ({ status }) => status?.ready === 1 })
-    expect(playWith(forgetful, [ready], ({ upon }) => upon?.nth === 1)).toThrow("liveness: every App is ready")
+    expect(playWith(forgetful, [ready], ({ upon }) => upon?.nth === 1))
+      .toThrow("violated app.ready: every App is ready")
   })
   it("include a lost response to a write that took effect", () => {
     const repeating = define(function*(key, { cache, client, memory }) {
@@ -80,7 +81,7 @@ describe("the faults", () => {
     const one = always({ id: "app.one-secret", says: "there is one Secret", each: "secrets.created",
       check: (_, { now }) => [...now.secrets.all()].length === 1 })
     expect(playWith(repeating, [one], ({ nth, outcome, verb }) =>
-      outcome === "timeout" && verb === "create" && nth === 1)).toThrow("safety: there is one Secret")
+      outcome === "timeout" && verb === "create" && nth === 1)).toThrow("violated app.one-secret: there is one Secret")
   })
 })
 
@@ -95,7 +96,7 @@ describe("an exception", () => {
       controllerHolds(fragile, [], { out })), { seed: 1 })
     expect(input).toMatchObject({ faults: [], operations: [{ object: { spec: { size: 5 } } }] })
     const file = `${out}/app-custom-controller.no-exception.ndjson`
-    expect(errorInstance.message).toMatch(/^safety: .*\n.*threw in the reconcile of default\/a: RangeError: too large/)
+    expect(errorInstance.message).toMatch(/^violated .*\n.*threw in the reconcile of default\/a: RangeError: too large/)
     expect(errorInstance.message).toContain("controller.test.ts")
     expect(errorInstance.message).toContain(`trace: plimsoll show ${file}`)
     const text = readFileSync(file, "utf8")

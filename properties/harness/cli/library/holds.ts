@@ -5,7 +5,6 @@ import * as option from "#properties/harness/cli/library/options.ts"
 import { Inconclusive, Violated } from "#properties/harness/cli/library/verdict-errors.ts"
 import { mistakeName } from "#properties/harness/engine/callbacks/guard.ts"
 import { runCandidate } from "#properties/harness/engine/campaign/arbitrary.ts"
-import { currentParts } from "#properties/harness/engine/campaign/released-parts.ts"
 import { isBuiltIn, isUsers } from "#properties/harness/engine/check/built-in.ts"
 import { type CaseCounts, checkedOf, unexercisedReason } from "#properties/harness/engine/check/cases.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
@@ -35,10 +34,8 @@ export const holdsWith =
     }
     if (broken.exception?.name === mistakeName) throw new TypeError(broken.exception.message)
     const numbers = broken.invariants.length === 0 ? "" : ` (invariant ${broken.invariants.join(", ")})`
-    // Callers match the first line with toThrow().
-    const current = broken.id === broken.says ? "" : `\nviolated ${broken.id}: ${broken.says}`
     const more = explain === undefined ? "" : `\n${explain(adapt(input), broken)}`
-    const message = `${broken.kind}: ${broken.property}${numbers}\n${broken.message}${current}${more}`
+    const message = `violated ${broken.id}: ${broken.says}${numbers}\n${broken.message}${more}`
     throw new Violated(message, [findingOf(broken)])
   }
 
@@ -66,7 +63,6 @@ export const holds = (
 ): ((input: RunInput) => void) => {
   option.validateValue("holds()", "the first argument", properties, option.propertyList)
   option.validateOptions("holds()", options, holdsOptions)
-  const parts = options.parts && { parts: currentParts(options.parts) }
   const checked = properties.map(identified)
   if (checked.length > 0 && checked.every(({ kind }) => kind === "sometimes")) {
     throw new TypeError("holds(): one run cannot decide a sometimes property; give it to check()")
@@ -76,7 +72,7 @@ export const holds = (
   const aim = isUsersOnly ? checked : []
   aimNewestInputsAt(aim)
   const ofUser = checked.filter(isUsers)
-  const check = holdsWith({ ...options, properties: checked, isGenerated: ofUser.length === 0, ...parts })
+  const check = holdsWith({ ...options, properties: checked, isGenerated: ofUser.length === 0 })
   const required = ofUser.filter(({ isOptional, kind }) => isOptional !== true && kind !== "sometimes")
   const exercised = new Set<string>()
   return (input) => {

@@ -1,13 +1,13 @@
 /** The library's arbitrary and predicate, used as a user's own property test would use them. */
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
-import { holds, promises, runInput, type RunInput } from "plimsoll"
+import { holds, properties, runInput, type RunInput } from "plimsoll"
 import { generateRun } from "#properties/harness/engine/generators.ts"
 import { sizeOf } from "#properties/harness/engine/generators/run-input.ts"
 import { always } from "#properties/framework/property.ts"
 
 it("the cluster satisfies its properties", () => {
-  fc.assert(fc.property(runInput(), holds(promises)), { numRuns: 3, seed: 42 })
+  fc.assert(fc.property(runInput(), holds(properties)), { numRuns: 3, seed: 42 })
 })
 
 describe("runInput", () => {
@@ -29,7 +29,7 @@ describe("runInput", () => {
     const details = fc.check(property, { seed: 5, numRuns: 50, interruptAfterTimeLimit: 100_000 })
     expect(details.failed).toBe(true)
     const [small] = details.counterexample as [RunInput]
-    expect(String(details.errorInstance)).toContain("safety: no pod is ever deleted")
+    expect(String(details.errorInstance)).toContain("violated test.no-deletion: no pod is ever deleted")
     expect(sizeOf(small)).toBeLessThanOrEqual(3)
     expect([small.core_ms, small.healed_ms, small.choices]).toEqual([0, 0, []])
     expect(() => holds([noDeletion])(structuredClone(small))).toThrow("no pod is ever deleted")
