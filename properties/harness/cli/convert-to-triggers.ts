@@ -10,5 +10,4 @@ export const convertToTriggers = Command.make("convert-to-triggers", {
   json
 }, handler(async (given: AimFlags) =>
   (await import("#properties/harness/cli/commands/aim-input.ts")).aimInput(given))).pipe(
-  Command.withAlias("aim"),
   Command.withDescription("Rewrite a saved failure to trigger on events instead of fixed times"))

@@ -31,7 +31,6 @@ export interface VerdictCommand {
   readonly description: string
   /** The first is the default. A later mode takes precedence over an earlier one. */
   readonly modes: ReadonlyArray<Mode>
-  readonly reportFlags?: typeof reportFlags
   readonly hiddenFlags?: Readonly<Record<string, Parser>>
   /** Runs with the same value of this flag replace each other's files in --out. */
   readonly filesKey?: string
@@ -151,7 +150,7 @@ const dispatch = (command: VerdictCommand, given: Given): Effect.Effect<void, un
   })
 
 export const commandOf = (command: VerdictCommand): Command.Command<string, Given, object, unknown> => {
-  const specs = [...command.modes.map(({ flags }) => flags), command.reportFlags ?? reportFlags]
+  const specs = [...command.modes.map(({ flags }) => flags), reportFlags]
   const parsers: Record<string, Parser> = { ...command.hiddenFlags }
   for (const [key, spec] of specs.flatMap((flags) => Object.entries(flags))) parsers[key] ??= parserOf(key, spec)
   const run = (parsed: Given): Effect.Effect<void, unknown> => {

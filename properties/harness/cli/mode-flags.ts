@@ -9,10 +9,8 @@ import { flagName } from "#properties/harness/engine/report/command-text.ts"
 export type Given = Readonly<Record<string, FlagValue>>
 export type Parser = Flag.Flag<FlagValue> | Argument.Argument<FlagValue>
 
-const singleFlag = (name: string, { choices, renamed = {}, type }: FlagSpec): Flag.Flag<FlagValue> => {
-  if (choices !== undefined) {
-    return Flag.map(Flag.Literals(name, [...choices, ...Object.keys(renamed)]), (value) => renamed[value] ?? value)
-  }
+const singleFlag = (name: string, { choices, type }: FlagSpec): Flag.Flag<FlagValue> => {
+  if (choices !== undefined) return Flag.Literals(name, choices)
   if (type === "integer") return Flag.Int(name)
   if (type === "number") return Flag.Finite(name)
   if (type === "boolean") return Flag.Boolean(name)

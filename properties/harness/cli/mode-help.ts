@@ -44,7 +44,7 @@ const flagGroupsOf = (command: VerdictCommand): ReadonlyArray<FlagGroup> => {
     ...command.modes.map(({ flags, selector, title }) =>
       groupOf(title, selector && `plimsoll ${command.name} ${selector.text}`, flags)
     ),
-    groupOf("The report", undefined, command.reportFlags ?? reportFlags)
+    groupOf("The report", undefined, reportFlags)
   ]
 }
 

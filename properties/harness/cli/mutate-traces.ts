@@ -19,5 +19,4 @@ export const mutateTraces = Command.make("mutate-traces", {
     Argument.withDescription("Traces of runs that held, or recordings of clusters (default: generated runs)")),
   ...flags
 }, handler(run)).pipe(
-  Command.withAlias("teeth"),
   Command.withDescription("Mutate traces and report the mutants that no statechart or property detects"))

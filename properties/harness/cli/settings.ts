@@ -5,16 +5,9 @@ import { controller, e2e, manifests } from "#properties/harness/cli/modes.ts"
 import type { Mode } from "#properties/harness/engine/mode/mode.ts"
 import { reportFlags } from "#properties/harness/engine/mode/shared-flags.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { readText } from "#properties/harness/engine/files/text.ts"
 import type { Settings } from "#properties/harness/manifests/settings.ts"
 
 const defaultFile = "plimsoll.yaml"
-
-/** Earlier releases had no settings, so a manifest or another of Plimsoll's files may have this name. */
-const hasDefaultFile = (given: Given): boolean =>
-  existsSync(defaultFile) &&
-  ![given["cluster"], given["properties"]].includes(defaultFile) &&
-  !/^(?:apiVersion|steps):/m.test(readText(defaultFile))
 
 const namesInput = (given: Given): boolean => "filename" in given || "kustomize" in given
 
@@ -23,7 +16,7 @@ const settingsIn = async (file: string): Promise<Settings> =>
 
 /** The settings of the file in the current directory, if they are for the input of this command. */
 const unnamedSettings = async (given: Given, isOfController: boolean): Promise<Settings | undefined> => {
-  if (!hasDefaultFile(given)) return undefined
+  if (!existsSync(defaultFile)) return undefined
   const { areForInput, checkUnnamedFlags, checkUnnamedServers } =
     await import("#properties/harness/cli/unnamed-settings.ts")
   const settings = await settingsIn(defaultFile)

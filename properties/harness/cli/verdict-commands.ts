@@ -84,8 +84,7 @@ export const verdictCommands: ReadonlyArray<VerdictCommand> = [
   {
     name: "judge",
     description: "Check a real cluster's recordings, audit logs or kubectl output, or a trace",
-    modes: [modes.judge, modes.history],
-    reportFlags: { ...reportFlags, verbose: { ...reportFlags.verbose, alias: "all" } }
+    modes: [modes.judge, modes.history]
   },
   {
     name: "model-check",

@@ -25,10 +25,3 @@ export const focusAreaNames = [
   "devices"
 ] as const
 export type FocusArea = (typeof focusAreaNames)[number]
-
-/** Earlier names, which --about still accepts. */
-export const focusAreaAliases: Readonly<Record<string, FocusArea>> = {
-  room: "preemption",
-  endings: "termination",
-  manifests: "static-pods"
-}

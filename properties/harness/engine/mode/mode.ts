@@ -12,8 +12,6 @@ export interface FlagSpec<Value extends FlagValue = FlagValue> {
   readonly default: Value
   readonly alias?: string
   readonly choices?: ReadonlyArray<string>
-  /** Earlier names of choices, which the help omits. */
-  readonly renamed?: Readonly<Record<string, string>>
   readonly min?: number
   /** Present for a positional argument. */
   readonly argument?: { readonly name: string; readonly isRequired?: boolean }

@@ -1,5 +1,5 @@
 /** The flags that mean the same in several modes. */
-import { focusAreaAliases, focusAreaNames } from "#properties/harness/engine/generators/focus-area-names.ts"
+import { focusAreaNames } from "#properties/harness/engine/generators/focus-area-names.ts"
 import {
   choice,
   defaulted,
@@ -42,10 +42,7 @@ export const confirm = toggle(
 )
 export const failFast = toggle("Stop at the first violation")
 export const shrinkSeconds = defaulted(number("Total time for shrinking violations, in seconds"), 60)
-export const about = {
-  ...choice("Generate runs for one focus area only (default: all)", focusAreaNames),
-  renamed: focusAreaAliases
-}
+export const about = choice("Generate runs for one focus area only (default: all)", focusAreaNames)
 export const allProperties = toggle("Also check Kubernetes' own properties and the statecharts")
 
 export const secretValues = toggle("Keep the values of Secrets in traces and scenarios, instead of stand-ins")

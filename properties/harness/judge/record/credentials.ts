@@ -4,7 +4,7 @@
  * Source: client-go tools/clientcmd/client_config.go, transport/round_trippers.go, v0.36.
  * Deviates: `record` also accepts `token-file` and the auth-providers gcp and azure, which kubectl does not.
  */
-import { existsSync, readFileSync } from "node:fs"
+import { readFileSync } from "node:fs"
 import type { OutgoingHttpHeaders } from "node:http"
 import { describeError } from "#properties/harness/judge/record/errors.ts"
 import { execCredential } from "#properties/harness/judge/record/exec-plugin.ts"
@@ -18,8 +18,7 @@ type Source = () => Promise<Credential>
 
 /** Reads the file for every request, because the kubelet rotates it. A failed read keeps the last token. */
 const tokenFileSource = (owner: Fields, key: string, token: string): Source => async () => {
-  // Release 0.1.0 resolved the path against the working directory.
-  const file = existsSync(owner.filePath(key)) || !existsSync(owner.text(key)) ? owner.filePath(key) : owner.text(key)
+  const file = owner.filePath(key)
   try {
     token = readFileSync(file, "utf8").trim() || token
   } catch (error) {

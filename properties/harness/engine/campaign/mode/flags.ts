@@ -12,7 +12,7 @@ import {
   shrinkSeconds
 } from "#properties/harness/engine/mode/shared-flags.ts"
 import { componentNames } from "#properties/harness/engine/generators/component-names.ts"
-import { focusAreaAliases, focusAreaNames } from "#properties/harness/engine/generators/focus-area-names.ts"
+import { focusAreaNames } from "#properties/harness/engine/generators/focus-area-names.ts"
 
 const planFlags = {
   bug: text("Plant this bug, and search for 5 minutes under a fixed seed; `plimsoll bugs --list` names the bugs"),
@@ -42,13 +42,10 @@ export const campaignFlags = {
     1
   ),
   jobs: integer("Number of worker processes (default: one per core)", 1),
-  about: {
-    ...choice("Generate runs for one component or focus area only (default: all)", [
-      ...componentNames,
-      ...focusAreaNames
-    ]),
-    renamed: focusAreaAliases
-  },
+  about: choice("Generate runs for one component or focus area only (default: all)", [
+    ...componentNames,
+    ...focusAreaNames
+  ]),
   examples: toggle("Also run the corpus and its variations; --no-examples disables it", true),
   corpus: text("Directory in which inputs that reach new states are saved for the next campaign")
 }
