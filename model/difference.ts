@@ -1,6 +1,6 @@
 /** How an object differs from what a rule requires. Failure messages and reports are made of these. */
 import { equal } from "#model/objects/equality.ts"
-import { isOverlooked } from "#model/internal/overlooked-fields.ts"
+import { isOverlooked } from "#model/difference/overlooked-fields.ts"
 
 export interface NamedObject {
   readonly kind: string

@@ -1,5 +1,5 @@
 /** The numbered steps of the components: what an implementation does, in order. */
-import { specifiedControllers } from "#model/internal/controllers.ts"
+import { specifiedControllers } from "#model/controllers/registry.ts"
 import { apiServerSteps } from "#model/steps/api-server.ts"
 import { cloudNodeSteps } from "#model/steps/cloud-node.ts"
 import { cloudNodeLifecycleSteps } from "#model/steps/cloud-node-lifecycle.ts"

@@ -7,7 +7,7 @@
  * generation stays 1 there, and a change of the spec sets status.observedGeneration to 0 instead.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
-import { isVersion, versionOf, withoutVersions } from "#model/internal/resource-versions.ts"
+import { isVersion, versionOf, withoutVersions } from "#model/composition/resource-versions.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { defaultTolerationSeconds_s, epoch_ms } from "#model/limits.ts"
 import { equal } from "#model/objects/equality.ts"

@@ -1,5 +1,5 @@
 /** Small objects for scopes of the rules, with the defaults that the API server would give them. */
-import { metadataOf } from "#model/internal/new-objects.ts"
+import { metadataOf } from "#model/composition/new-objects.ts"
 import { nodeConditions } from "#model/kubelet/steps.ts"
 import { type DaemonSet, defaultDaemonSet } from "#model/objects/daemon-set.ts"
 import { defaultDeployment, type Deployment } from "#model/objects/deployment.ts"

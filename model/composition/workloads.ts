@@ -1,6 +1,6 @@
 /** What a workload is meant to have, by its pods alone. The properties of the search compare a state with this. */
 import type { Observed } from "#model/composition/mover.ts"
-import { hashOf, replicaSetName } from "#model/internal/new-objects.ts"
+import { hashOf, replicaSetName } from "#model/composition/new-objects.ts"
 import { controllerOf, isSelected } from "#model/controller.ts"
 import { fitOf } from "#model/controllers/daemon-set/view.ts"
 import { maxUnavailableOf } from "#model/controllers/deployment.ts"

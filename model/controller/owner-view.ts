@@ -1,6 +1,6 @@
 /** What the controller of a workload knows when it writes, and the writes that it can make. */
 import type { Cache } from "#model/caches.ts"
-import { ownerSelects } from "#model/internal/owner-selector.ts"
+import { ownerSelects } from "#model/controller/owner-selector.ts"
 import type { Words } from "#model/decision-chart.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { LabelSelector } from "#model/objects/metadata.ts"

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { structOf } from "#model/internal/field-tree.ts"
+import { structOf } from "#model/objects/fields/tree.ts"
 import { builtInKind, builtInResources, isSimulated } from "#model/kinds/catalogue.ts"
 import { allRows } from "#model/objects/fields.ts"
 import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"

@@ -2,8 +2,8 @@
  * The table of fields: what Plimsoll does with each field of Kubernetes' published schemas.
  *
  * Rows belong to a type, so those of PodSpec apply in every template. A row covers the fields below it, unless it is
- * modelled and their type has rows too. The column for `model-check -f` is in model/internal/searched-fields.ts,
- * and that of the references to other objects is in model/internal/field-references.ts.
+ * modelled and their type has rows too. The column for `model-check -f` is in model/composition/searched-fields.ts,
+ * and that of the references to other objects is in model/objects/fields/references.ts.
  */
 import { annotations, labels } from "#model/objects/fields/annotations.ts"
 import { clusterFields } from "#model/objects/fields/cluster.ts"

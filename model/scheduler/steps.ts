@@ -10,7 +10,7 @@ import { specification } from "#model/scheduler/decision.ts"
 import { ideal } from "#model/scheduler/cycle.ts"
 import { spreadSetOf } from "#model/scheduler/preferred-placement.ts"
 import { type Binding, Cluster, isWaiting, type View, type Write } from "#model/scheduler/view.ts"
-import { nodesFor, provisioning } from "#model/internal/zonal-volumes.ts"
+import { nodesFor, provisioning } from "#model/composition/zonal-volumes.ts"
 
 const name = "the scheduler"
 

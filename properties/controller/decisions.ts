@@ -4,7 +4,7 @@
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"
-import { ownerSelects } from "#model/internal/owner-selector.ts"
+import { ownerSelects } from "#model/controller/owner-selector.ts"
 import type { Line } from "#model/events.ts"
 import { type ApiObject, apiVersionOf, keyOf, kinds, type Objects, type Resource } from "#model/kinds.ts"
 import type { LabelSelector } from "#model/objects/metadata.ts"

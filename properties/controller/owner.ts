@@ -1,6 +1,6 @@
 /** Connects the specification of a controller whose objects own pods to the facts of a run. */
 import { controllerOf } from "#model/controller.ts"
-import { ownerSelects } from "#model/internal/owner-selector.ts"
+import { ownerSelects } from "#model/controller/owner-selector.ts"
 import { cachedIn, idleView, type OwnerView, type OwnerWrite } from "#model/controller/owner-view.ts"
 import type { Line } from "#model/events.ts"
 import { type ApiObject, keyOf, kinds } from "#model/kinds.ts"

@@ -8,7 +8,7 @@
 import { isFinished, type Job } from "#model/controllers/job/laws.ts"
 import { isExternallyManaged } from "#model/controllers/job/pods.ts"
 import { controllerOf } from "#model/controller.ts"
-import { ownerSelects } from "#model/internal/owner-selector.ts"
+import { ownerSelects } from "#model/controller/owner-selector.ts"
 import type { Line } from "#model/events.ts"
 import { componentsIn } from "#model/events/replaceable.ts"
 import type { ApiObject } from "#model/kinds.ts"

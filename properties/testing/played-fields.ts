@@ -1,7 +1,7 @@
 /** Compares the objects of a suite's runs with the table of fields. */
 import { specifiedName } from "#model/controllers/names.ts"
 import type { Line } from "#model/events.ts"
-import { type Field, type Struct, structOf } from "#model/internal/field-tree.ts"
+import { type Field, type Struct, structOf } from "#model/objects/fields/tree.ts"
 import { builtInKind, builtInResources } from "#model/kinds/catalogue.ts"
 import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"
 import type { Row } from "#model/objects/fields/row.ts"

@@ -16,7 +16,7 @@ import {
   runningStatus,
   waitingStatus
 } from "#impl/cluster/snapshot/pod-status.ts"
-import { stopTimeOf } from "#model/objects/internal/restored-pods.ts"
+import { stopTimeOf } from "#model/objects/restored-pods.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive, isOver, isReady } from "#model/objects/pod/phase.ts"

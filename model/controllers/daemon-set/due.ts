@@ -17,7 +17,7 @@ import { readySince_ms } from "#model/controllers/replica-set/ranking.ts"
 import type { DaemonSetView } from "#model/events/controllers/daemon-set.ts"
 import { isReady } from "#model/pod/phase.ts"
 import type { Work } from "#model/specification.ts"
-import { isOverlooked } from "#model/internal/overlooked-fields.ts"
+import { isOverlooked } from "#model/difference/overlooked-fields.ts"
 
 export type Objects = Omit<Observed, "wall_ms">
 type Owed = Omit<Work, "write"> & { readonly write: "pod.created" | "pod.deleted" | "status.written" }

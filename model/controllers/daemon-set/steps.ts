@@ -3,7 +3,7 @@
  * Deviates: The search has no ControllerRevisions, and a failed pod is deleted without a back-off.
  */
 import { isBehind, type Mover, moverOf, type Observed } from "#model/composition/mover.ts"
-import { hashOf, podOf } from "#model/internal/new-objects.ts"
+import { hashOf, podOf } from "#model/composition/new-objects.ts"
 import { now_ms, patched, type Request } from "#model/composition/requests.ts"
 import { cachedIn } from "#model/controller/owner-view.ts"
 import { contains } from "#model/controller/template.ts"

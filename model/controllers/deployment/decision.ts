@@ -41,7 +41,7 @@ import {
 import { type View, words, type Write } from "#model/controllers/deployment/view.ts"
 import { type Allowed, decisionChart } from "#model/decision-chart.ts"
 import type { Specification, Work } from "#model/specification.ts"
-import { isOverlooked } from "#model/internal/overlooked-fields.ts"
+import { isOverlooked } from "#model/difference/overlooked-fields.ts"
 
 /** Describes the first of the sizes that is not yet written. */
 export const unscaled = ({ deployment, sets }: View, sizes: Sizes): string | undefined => {

@@ -1,6 +1,6 @@
 /** The Deployment controller in the exhaustive search. */
 import { type Mover, moverOf } from "#model/composition/mover.ts"
-import { hashOf, metadataOf, referenceTo, replicaSetName } from "#model/internal/new-objects.ts"
+import { hashOf, metadataOf, referenceTo, replicaSetName } from "#model/composition/new-objects.ts"
 import { patched, type Request, time } from "#model/composition/requests.ts"
 import { bounds } from "#model/controllers/deployment/bounds.ts"
 import { specification } from "#model/controllers/deployment/decision.ts"

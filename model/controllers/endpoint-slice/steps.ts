@@ -3,7 +3,7 @@
  * Deviates: A Service of the search has one EndpointSlice, and only ports with a numeric targetPort.
  */
 import { isBehind, type Mover, moverOf } from "#model/composition/mover.ts"
-import { metadataOf, referenceTo } from "#model/internal/new-objects.ts"
+import { metadataOf, referenceTo } from "#model/composition/new-objects.ts"
 import { specification } from "#model/controllers/endpoint-slice/decision.ts"
 import { labelsWanted } from "#model/controllers/endpoint-slice/endpoints.ts"
 import { endpointOf, isListable, type View, viewIn, type Write } from "#model/controllers/endpoint-slice/view.ts"

@@ -4,7 +4,7 @@
  * suspended nor scaled down.
  */
 import { isBehind, type Mover, moverOf } from "#model/composition/mover.ts"
-import { freeName, podOf } from "#model/internal/new-objects.ts"
+import { freeName, podOf } from "#model/composition/new-objects.ts"
 import { now_ms, patched, type Request, time } from "#model/composition/requests.ts"
 import { cachedIn, idleView } from "#model/controller/owner-view.ts"
 import { noBackOff } from "#model/controllers/job/back-off.ts"

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { podOf } from "#model/internal/new-objects.ts"
+import { podOf } from "#model/composition/new-objects.ts"
 import { now_ms, patched, time } from "#model/composition/requests.ts"
 import { deploymentWith } from "#model/composition/samples.ts"
 import { idleView } from "#model/controller/owner-view.ts"

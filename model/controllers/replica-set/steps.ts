@@ -1,6 +1,6 @@
 /** The ReplicaSet controller in the exhaustive search. */
 import { type Mover, moverOf, type Observed } from "#model/composition/mover.ts"
-import { freeName, podOf } from "#model/internal/new-objects.ts"
+import { freeName, podOf } from "#model/composition/new-objects.ts"
 import { now_ms, patched, type Request } from "#model/composition/requests.ts"
 import { controllerOf } from "#model/controller.ts"
 import { cachedIn, idleView, type UnobservedWrite } from "#model/controller/owner-view.ts"

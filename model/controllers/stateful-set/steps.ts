@@ -3,7 +3,7 @@
  * Deviates: The search has no ControllerRevisions. A pod of an earlier revision has the current template.
  */
 import { isBehind, type Mover, moverOf, type Observed } from "#model/composition/mover.ts"
-import { hashOf, podOf } from "#model/internal/new-objects.ts"
+import { hashOf, podOf } from "#model/composition/new-objects.ts"
 import { now_ms, type Request } from "#model/composition/requests.ts"
 import { cachedIn } from "#model/controller/owner-view.ts"
 import { contains } from "#model/controller/template.ts"
@@ -13,7 +13,7 @@ import { viewOf } from "#model/controllers/stateful-set/view.ts"
 import { specification, type View, type Write } from "#model/controllers/stateful-set/writes.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { type StatefulSet, withClaimVolumes } from "#model/objects/stateful-set.ts"
-import { withoutClaims } from "#model/internal/zonal-volumes.ts"
+import { withoutClaims } from "#model/composition/zonal-volumes.ts"
 
 const name = "the StatefulSet controller"
 

@@ -1,5 +1,5 @@
 /** Finds the fields of an object that Plimsoll does not model. */
-import { type Struct, structOf } from "#model/internal/field-tree.ts"
+import { type Struct, structOf } from "#model/objects/fields/tree.ts"
 import { builtInKind, builtInResources, locate } from "#model/kinds/catalogue.ts"
 import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"
 import type { FieldOwner, Gap, Row } from "#model/objects/fields/row.ts"

@@ -4,7 +4,7 @@
  * Deviates: Two containers of a pod never compete for a port: the first that lists it gets it. A container that exits
  * by itself also exits at once on SIGTERM, although `sleep` as process 1 ignores that signal.
  */
-import { failingChecksOf } from "#model/internal/failing-checks.ts"
+import { failingChecksOf } from "#model/objects/programs/failing-checks.ts"
 import { genericRun_ms, genericStart_ms, serverStop_ms, sigtermExitCode } from "#model/limits/container-runtime.ts"
 import type { Container, PodSpec } from "#model/objects/pod.ts"
 import { lastingOf, sidecarsOf } from "#model/objects/pod/roles.ts"

@@ -1,6 +1,6 @@
 /** Why a drain of an upgrade is blocked, and what the snapshot cannot show about that. */
 import { controllerOf } from "#model/controller.ts"
-import { operatorOf, unknownWriterKey } from "#model/objects/internal/restored-pods.ts"
+import { operatorOf, unknownWriterKey } from "#model/objects/restored-pods.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"

@@ -1,5 +1,5 @@
 /** Compares the time of a drain with its platform's limit. */
-import { stopTimeOf } from "#model/objects/internal/restored-pods.ts"
+import { stopTimeOf } from "#model/objects/restored-pods.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { DrainLimit, Platform } from "#properties/application/forecast/platforms.ts"
 import type { Explanation } from "#properties/application/forecast/workloads.ts"

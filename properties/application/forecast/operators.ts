@@ -1,6 +1,6 @@
 /** What an operator changes about a result: it may react to the upgrade, and it undoes changes of its objects. */
 import { controllerOf } from "#model/controller.ts"
-import { operatorOf } from "#model/objects/internal/restored-pods.ts"
+import { operatorOf } from "#model/objects/restored-pods.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { Explanation } from "#properties/application/forecast/workloads.ts"
 import type { ApplicationState } from "#properties/application/state.ts"

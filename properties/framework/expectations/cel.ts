@@ -1,5 +1,5 @@
 /** Compiles the CEL expression of an expectation, which reads either `object` or `objects`. */
-import { withZeroCounts } from "#model/internal/omitted-counts.ts"
+import { withZeroCounts } from "#model/objects/omitted-counts.ts"
 import { compile, type Environment, libraryWith } from "#model/objects/cel.ts"
 import { fromJson } from "#model/objects/cel/json.ts"
 import type { Node } from "#model/objects/cel/syntax.ts"

@@ -1,5 +1,5 @@
 /** Exempts the work that a waiver names, and the work that would only correct a waived field. */
-import { overlooking } from "#model/internal/overlooked-fields.ts"
+import { overlooking } from "#model/difference/overlooked-fields.ts"
 import type { Work } from "#model/specification.ts"
 import type { Owed } from "#properties/framework/specification/deadlines.ts"
 import { waiverExemption } from "#properties/framework/specification/waived-conditions.ts"

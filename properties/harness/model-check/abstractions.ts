@@ -1,7 +1,7 @@
 /** The rows of a design's report that say what its search has assumed, left out and refused. */
 import type { RuleScope } from "#model/composition/scope.ts"
-import { exactGenerations } from "#model/internal/whole-cluster/api-server.ts"
-import type { Gap } from "#model/internal/whole-cluster/gaps.ts"
+import { exactGenerations } from "#model/composition/whole-cluster/api-server.ts"
+import type { Gap } from "#model/composition/whole-cluster/gaps.ts"
 import type { WholeCluster } from "#properties/harness/engine/search/whole-cluster.ts"
 
 export interface ClusterNotes {

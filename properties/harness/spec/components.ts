@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs"
 import { specifiedName } from "#model/controllers/names.ts"
 import { isNodeAgent, replaceable } from "#model/events/replaceable.ts"
-import { type SpecifiedController, specifiedControllers } from "#model/internal/controllers.ts"
+import { type SpecifiedController, specifiedControllers } from "#model/controllers/registry.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { componentOfPrograms } from "#properties/harness/spec/programs.ts"
 import type { ComponentSpec } from "#properties/harness/spec/shape.ts"

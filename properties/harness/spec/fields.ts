@@ -1,5 +1,5 @@
 /** The table of fields as data. */
-import { annotationsInSearch, fieldsInSearch, type InSearch } from "#model/internal/searched-fields.ts"
+import { annotationsInSearch, fieldsInSearch, type InSearch } from "#model/composition/searched-fields.ts"
 import { allRows, type NamedRow } from "#model/objects/fields.ts"
 import type { Step } from "#model/objects/fields/row.ts"
 

@@ -2,7 +2,7 @@
  * What each component is for and how it works, for a reader who has yet to see its rules. A guide binds no
  * implementation: the numbered steps, the rules and the properties do.
  */
-import { specifiedControllers } from "#model/internal/controllers.ts"
+import { specifiedControllers } from "#model/controllers/registry.ts"
 import { stepsOf } from "#model/steps/citations.ts"
 import { cloudGuides } from "#properties/harness/spec/guides/cloud.ts"
 import { foundationGuides } from "#properties/harness/spec/guides/foundations.ts"

@@ -54,7 +54,7 @@ it.each([
 })
 
 it("the guarantees import no function of the rules", () => {
-  const directory = "model/internal/guard-scopes/guarantees"
+  const directory = "model/composition/guard-scopes/guarantees"
   const source = globSync(`${directory}/*.ts`)
     .map((file) => readFileSync(file, "utf8"))
     .join("\n")

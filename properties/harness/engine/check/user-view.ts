@@ -4,7 +4,7 @@
  * hidden value.
  */
 import type { Line } from "#model/events.ts"
-import { withZeroCounts } from "#model/internal/omitted-counts.ts"
+import { withZeroCounts } from "#model/objects/omitted-counts.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { UnknownRead } from "#properties/framework/property/reads.ts"

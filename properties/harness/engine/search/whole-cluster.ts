@@ -8,9 +8,9 @@ import type { Request, Result, Stored } from "#model/composition/requests.ts"
 import { isSymmetric, type RuleScope, withSymmetry } from "#model/composition/scope.ts"
 import { controllerOf } from "#model/controller.ts"
 import { isRolling } from "#model/controllers/deployment/sets.ts"
-import { storedPrefix } from "#model/internal/chart-syncs.ts"
-import { admitted, lateGenerations, serve, type ServerOptions } from "#model/internal/whole-cluster/api-server.ts"
-import { type Component, components, inWholeCluster } from "#model/internal/whole-cluster/components.ts"
+import { storedPrefix } from "#model/composition/design/chart-syncs.ts"
+import { admitted, lateGenerations, serve, type ServerOptions } from "#model/composition/whole-cluster/api-server.ts"
+import { type Component, components, inWholeCluster } from "#model/composition/whole-cluster/components.ts"
 import {
   describe,
   type Gap,
@@ -18,9 +18,9 @@ import {
   gapsInState,
   gapsOfWrite,
   unsearchedResources
-} from "#model/internal/whole-cluster/gaps.ts"
-import { isCollected } from "#model/internal/whole-cluster/garbage-collector.ts"
-import { type UnwrittenField, withGetters } from "#model/internal/whole-cluster/unwritten-fields.ts"
+} from "#model/composition/whole-cluster/gaps.ts"
+import { isCollected } from "#model/composition/whole-cluster/garbage-collector.ts"
+import { type UnwrittenField, withGetters } from "#model/composition/whole-cluster/unwritten-fields.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { Sliced } from "#properties/harness/engine/processes/slices.ts"
 import { type RuleResult, type RuleSearchOptions, searchRules } from "#properties/harness/engine/search/composition.ts"

@@ -3,7 +3,7 @@
  * largest. The fields come from the table of fields, so a new row needs no generator.
  */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
-import { type Field, type Struct, structOf } from "#model/internal/field-tree.ts"
+import { type Field, type Struct, structOf } from "#model/objects/fields/tree.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
 import { isRecord } from "#model/objects/custom-schema.ts"
 import { resolved } from "#model/objects/zero-values.ts"

@@ -1,5 +1,5 @@
 /** Gives a field that a property reads another value. The fields and their values come from the table of fields. */
-import { type Field, type Struct, structOf } from "#model/internal/field-tree.ts"
+import { type Field, type Struct, structOf } from "#model/objects/fields/tree.ts"
 import { builtInKind, builtInResourceOf } from "#model/kinds/catalogue.ts"
 import { isRecord } from "#model/objects/custom-schema.ts"
 import { resolved } from "#model/objects/zero-values.ts"

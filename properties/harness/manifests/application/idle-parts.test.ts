@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { fieldReferences } from "#model/internal/field-references.ts"
+import { fieldReferences } from "#model/objects/fields/references.ts"
 import schemas from "#model/objects/schemas.json" with { type: "json" }
 import { drainFlagNotes } from "#properties/harness/manifests/application/drain-flags.ts"
 import { idlePartWarnings } from "#properties/harness/manifests/application/idle-parts.ts"

@@ -1,6 +1,6 @@
 /** Finds the selectors, names and claims in manifests that have no effect, and the workloads that share their pods. */
 import type { ScriptObject, Warning } from "#model/events/steps.ts"
-import { type FoundReference, referencesIn } from "#model/internal/field-references.ts"
+import { type FoundReference, referencesIn } from "#model/objects/fields/references.ts"
 import { isEmptySelector, selects } from "#model/objects/label-selector.ts"
 import type { LabelSelector } from "#model/objects/metadata.ts"
 import { labelTexts } from "#properties/framework/expectations/matches.ts"

@@ -3,7 +3,7 @@ import { patched, type Stored, topologyKeys } from "#model/composition/requests.
 import { hostnameLabel } from "#model/composition/samples.ts"
 import type { Workload } from "#model/composition/workloads.ts"
 import { controllerOf, isSelected } from "#model/controller.ts"
-import { metadataOf } from "#model/internal/new-objects.ts"
+import { metadataOf } from "#model/composition/new-objects.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { nodeConditions } from "#model/kubelet/steps.ts"
 import { volumesPerNode_max } from "#model/limits/storage.ts"

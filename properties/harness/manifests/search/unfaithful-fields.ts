@@ -1,5 +1,5 @@
 /** Finds a field that an expectation reads, and that the search does not write as Kubernetes does. */
-import { type WrittenFields, writtenFields, writtenMetadata } from "#model/internal/written-fields.ts"
+import { type WrittenFields, writtenFields, writtenMetadata } from "#model/composition/written-fields.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
 import { resolved } from "#model/objects/zero-values.ts"
 

@@ -1,10 +1,10 @@
 /**
  * Finds what could change a workload's behaviour, and the search leaves out. The verdict is then inconclusive.
- * model/internal/searched-fields.ts lists the kinds and fields that the search has.
+ * model/composition/searched-fields.ts lists the kinds and fields that the search has.
  */
 import { desiredCountOn } from "#model/composition/workloads.ts"
 import { controllerOf } from "#model/controller.ts"
-import { kindsInSearch, unsearchedFieldsOf } from "#model/internal/searched-fields.ts"
+import { kindsInSearch, unsearchedFieldsOf } from "#model/composition/searched-fields.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import { locate } from "#model/kinds/catalogue.ts"
 import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"
@@ -14,7 +14,7 @@ import { zoneLabel } from "#model/objects/taints.ts"
 import { claimsOf, classNameOf } from "#model/objects/volume-constants.ts"
 import { hasDefaultScheduler } from "#model/scheduler/fit.ts"
 import { isGated } from "#model/scheduler/view.ts"
-import { selectedNode } from "#model/internal/zonal-volumes.ts"
+import { selectedNode } from "#model/composition/zonal-volumes.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import { sumOf } from "#properties/harness/engine/counts.ts"
 import { budgetsOf, type Group } from "#properties/harness/manifests/search/groups.ts"

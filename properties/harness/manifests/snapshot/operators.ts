@@ -1,6 +1,6 @@
 /** Finds the objects of a snapshot that an operator manages, by their owners and their field managers. */
 import { Predicate } from "effect"
-import { operatorKey, unknownWriterKey } from "#model/objects/internal/restored-pods.ts"
+import { operatorKey, unknownWriterKey } from "#model/objects/restored-pods.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { locate } from "#model/kinds/catalogue.ts"
 

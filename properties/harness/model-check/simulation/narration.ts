@@ -1,5 +1,5 @@
 /** Tells a run in words: its changes, its faults, and the steps of the user's controllers with what they wrote. */
-import { waitEvent } from "#model/internal/declared-watches.ts"
+import { waitEvent } from "#model/composition/design/declared-watches.ts"
 import { fieldsText } from "#properties/harness/engine/search/composition/turns.ts"
 import type { Commit } from "#properties/harness/engine/search/composition/tables.ts"
 import type { Offer, Taken } from "#properties/harness/model-check/simulation/controllers.ts"

@@ -1,8 +1,8 @@
 /** Converts between a design's objects and those of the simulated API server. */
 import { templateHash } from "#impl/controller/template-hash.ts"
 import { isCustomKind, type Stored } from "#model/composition/requests.ts"
-import { givenHash } from "#model/internal/new-objects.ts"
-import { claimDefaults } from "#model/internal/whole-cluster/validation.ts"
+import { givenHash } from "#model/composition/new-objects.ts"
+import { claimDefaults } from "#model/composition/whole-cluster/validation.ts"
 import type { Manifest, OpenObject } from "#model/kinds/catalogue.ts"
 import type { OwnerReference } from "#model/objects/metadata.ts"
 import type { PodTemplate } from "#model/objects/pod.ts"

@@ -2,7 +2,7 @@
 import { ruleScopes } from "#model/composition.ts"
 import { type Mover, NoCandidate } from "#model/composition/mover.ts"
 import type { RuleScope } from "#model/composition/scope.ts"
-import { stepsOf } from "#model/internal/guard-scopes/widening.ts"
+import { stepsOf } from "#model/composition/guard-scopes/widening.ts"
 import { rulesOf, stateCondition } from "#model/specification.ts"
 import { breakFunction, brokenFunctions } from "#properties/harness/dev/strength/rule-mutation/broken-functions.ts"
 import { runBlocking } from "#properties/harness/engine/processes/slices.ts"

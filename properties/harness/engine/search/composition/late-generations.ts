@@ -4,7 +4,7 @@
  * It renumbers them without gaps: a state that mentions only L + 3 and L + 5 becomes one with L and L + 1. That keeps
  * their order, which is all that a controller compares.
  */
-import { lateGenerations } from "#model/internal/whole-cluster/api-server.ts"
+import { lateGenerations } from "#model/composition/whole-cluster/api-server.ts"
 
 const anyLate = new RegExp(`(?<!\\d)${`${lateGenerations}`.slice(0, -3)}\\d{3}(?!\\d)`, "g")
 

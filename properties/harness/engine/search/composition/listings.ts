@@ -1,7 +1,7 @@
 /** Lists the objects of one resource in one column of a table. Equal listings are one object. */
 import type { Mover, Unobserved } from "#model/composition/mover.ts"
 import type { Stored } from "#model/composition/requests.ts"
-import { withVersion } from "#model/internal/resource-versions.ts"
+import { withVersion } from "#model/composition/resource-versions.ts"
 import { asViewed } from "#properties/harness/engine/search/composition/anonymity.ts"
 import type { Memoization } from "#properties/harness/engine/search/composition/memoization.ts"
 import { absent, keyOfNumbers, memo, type Pool } from "#properties/harness/engine/search/composition/pool.ts"

@@ -1,7 +1,7 @@
 /** What the movers remember of their subjects. A memory ends with its process, or when no cache shows its subject. */
 import type { Mover, Process } from "#model/composition/mover.ts"
 import type { Stored } from "#model/composition/requests.ts"
-import { aged } from "#model/internal/resource-versions.ts"
+import { aged } from "#model/composition/resource-versions.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { Pool } from "#properties/harness/engine/search/composition/pool.ts"
 import { type Commit, type Store, versionsIn } from "#properties/harness/engine/search/composition/tables.ts"

@@ -5,9 +5,9 @@
 import type { Mover, Observed, Process, Sync } from "#model/composition/mover.ts"
 import type { Request, Result, Stored } from "#model/composition/requests.ts"
 import type { Change, Moment, RuleScope } from "#model/composition/scope.ts"
-import { checkRequestFields } from "#model/internal/request-fields.ts"
-import { withVersion } from "#model/internal/resource-versions.ts"
-import { valueText, wrongResult } from "#model/internal/user-results.ts"
+import { checkRequestFields } from "#model/composition/design/request-fields.ts"
+import { withVersion } from "#model/composition/resource-versions.ts"
+import { valueText, wrongResult } from "#model/composition/design/user-results.ts"
 import { keyOf } from "#model/kinds.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import {

@@ -1,6 +1,6 @@
 /** Says what a controller had in its caches when it took a step. */
 import type { Stored } from "#model/composition/requests.ts"
-import { storedPrefix } from "#model/internal/chart-syncs.ts"
+import { storedPrefix } from "#model/composition/design/chart-syncs.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { RuleModel, State, SyncAction } from "#properties/harness/engine/search/composition/model.ts"
 import { recalled } from "#properties/harness/engine/search/composition/memories.ts"

@@ -1,6 +1,6 @@
 /** Calls the functions of a user's property, and refuses a result of the wrong type. */
 import type { LeadsToProperty, Moment, StateProperty } from "#model/composition/scope.ts"
-import { booleanFrom, wrongResult } from "#model/internal/user-results.ts"
+import { booleanFrom, wrongResult } from "#model/composition/design/user-results.ts"
 
 export type Standing = "unconcerned" | "met" | "unmet"
 

@@ -12,7 +12,7 @@ import { controllerOf } from "#model/controller.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { selectedNode } from "#model/internal/zonal-volumes.ts"
+import { selectedNode } from "#model/composition/zonal-volumes.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import type { Row, Rows } from "#properties/harness/engine/search/composition/rows.ts"
 

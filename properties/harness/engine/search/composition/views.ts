@@ -1,7 +1,7 @@
 /** The views that a mover may have. Each cache shows any commit from the one that it has reached to the last. */
 import type { Mover } from "#model/composition/mover.ts"
 import type { Stored } from "#model/composition/requests.ts"
-import { storedPrefix } from "#model/internal/chart-syncs.ts"
+import { storedPrefix } from "#model/composition/design/chart-syncs.ts"
 import type { Read } from "#properties/harness/engine/search/composition/reads.ts"
 import type { Behind, Store, Tables } from "#properties/harness/engine/search/composition/tables.ts"
 

@@ -8,9 +8,9 @@
  */
 import type { Mover, Observed, Sync } from "#model/composition/mover.ts"
 import type { Stored } from "#model/composition/requests.ts"
-import { syncsOf } from "#model/internal/chart-syncs.ts"
-import { waitEvent } from "#model/internal/declared-watches.ts"
-import { withVersion } from "#model/internal/resource-versions.ts"
+import { syncsOf } from "#model/composition/design/chart-syncs.ts"
+import { waitEvent } from "#model/composition/design/declared-watches.ts"
+import { withVersion } from "#model/composition/resource-versions.ts"
 import { keyOf } from "#model/kinds.ts"
 import type { Memoization } from "#properties/harness/engine/search/composition/memoization.ts"
 import { isWaiting, type Memories, woken } from "#properties/harness/engine/search/composition/memories.ts"

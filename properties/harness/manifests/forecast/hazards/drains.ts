@@ -1,7 +1,7 @@
 /** The hazards that can keep a drain from ending, or a platform from beginning it. */
 import { controllerOf } from "#model/controller.ts"
 import { belongsToNode } from "#model/events/snapshot.ts"
-import { stopTimeOf } from "#model/objects/internal/restored-pods.ts"
+import { stopTimeOf } from "#model/objects/restored-pods.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"

@@ -3,7 +3,7 @@ import type { Mover } from "#model/composition/mover.ts"
 import { type MoverOptions, moversFor } from "#model/composition/movers.ts"
 import { settles } from "#model/composition/properties.ts"
 import { type RuleProperty, type RuleScope, withSymmetry } from "#model/composition/scope.ts"
-import { type Neighbours, stepsOf, widened, type WriteGuarantee } from "#model/internal/guard-scopes/widening.ts"
+import { type Neighbours, stepsOf, widened, type WriteGuarantee } from "#model/composition/guard-scopes/widening.ts"
 
 interface GuardSetting extends Omit<RuleScope, "movers"> {
   /** The components whose guards alone decide. */

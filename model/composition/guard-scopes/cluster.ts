@@ -4,10 +4,10 @@ import { drainFinishes, listsReadyPods, recovers, rolloutFinishes } from "#model
 import { patched } from "#model/composition/requests.ts"
 import { budgetWith, deploymentWith, nodesIn, service } from "#model/composition/samples.ts"
 import type { RuleScope } from "#model/composition/scope.ts"
-import * as guarantees from "#model/internal/guard-scopes/guarantees/cluster.ts"
-import { keepsReady, runsAtMost } from "#model/internal/guard-scopes/guarantees/workloads.ts"
-import * as neighbours from "#model/internal/guard-scopes/neighbours/cluster.ts"
-import { guardScope } from "#model/internal/guard-scopes/scope.ts"
+import * as guarantees from "#model/composition/guard-scopes/guarantees/cluster.ts"
+import { keepsReady, runsAtMost } from "#model/composition/guard-scopes/guarantees/workloads.ts"
+import * as neighbours from "#model/composition/guard-scopes/neighbours/cluster.ts"
+import { guardScope } from "#model/composition/guard-scopes/scope.ts"
 
 const single = deploymentWith({ replicas: 1 })
 const triple = deploymentWith({ replicas: 3 })

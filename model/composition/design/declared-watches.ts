@@ -6,8 +6,8 @@ import type { ChartStep } from "#model/composition/chart-step.ts"
 import type { ObjectChange, Observed, WakeUps } from "#model/composition/mover.ts"
 import { isCustomKind, type Stored } from "#model/composition/requests.ts"
 import { controllerOf } from "#model/controller.ts"
-import type { ChartMemory } from "#model/internal/chart-steps.ts"
-import { booleanFrom, valueText } from "#model/internal/user-results.ts"
+import type { ChartMemory } from "#model/composition/design/chart-steps.ts"
+import { booleanFrom, valueText } from "#model/composition/design/user-results.ts"
 import { type ApiObject, isResource, keyOf } from "#model/kinds.ts"
 
 type GivenResource = string | { readonly kind: string }

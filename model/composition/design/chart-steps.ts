@@ -9,9 +9,9 @@ import {
   transition
 } from "xstate"
 import type { ChartOutcome, ChartRequest, ChartResponse, ChartStep, Delay } from "#model/composition/chart-step.ts"
-import { type ExecutedAction, delaysAfter, isOfDelay } from "#model/internal/chart-delays.ts"
-import { checkRequestFields } from "#model/internal/request-fields.ts"
-import { checkGuardResults, valueText } from "#model/internal/user-results.ts"
+import { type ExecutedAction, delaysAfter, isOfDelay } from "#model/composition/design/chart-delays.ts"
+import { checkRequestFields } from "#model/composition/design/request-fields.ts"
+import { checkGuardResults, valueText } from "#model/composition/design/user-results.ts"
 import { equal } from "#model/objects/equality.ts"
 
 export interface ChartMemory {

@@ -14,16 +14,16 @@ import { isEvicting, isMirroring, readyOf, requiredKeys } from "#model/controlle
 import { podGcMover } from "#model/controllers/pod-gc/steps.ts"
 import { type ReplicaSetOptions, replicaSetMover } from "#model/controllers/replica-set/steps.ts"
 import { statefulSetMover } from "#model/controllers/stateful-set/steps.ts"
-import { claimingSyncs, isOwner } from "#model/internal/whole-cluster/adoption.ts"
-import { markedUnschedulable } from "#model/internal/whole-cluster/api-server.ts"
-import { garbageCollectorMovers, isCollected } from "#model/internal/whole-cluster/garbage-collector.ts"
+import { claimingSyncs, isOwner } from "#model/composition/whole-cluster/adoption.ts"
+import { markedUnschedulable } from "#model/composition/whole-cluster/api-server.ts"
+import { garbageCollectorMovers, isCollected } from "#model/composition/whole-cluster/garbage-collector.ts"
 import {
   awaitsReferences,
   claimProtectionMover,
   hasClaims,
   withClaimsFirst,
   withoutClaimVolumes
-} from "#model/internal/whole-cluster/references.ts"
+} from "#model/composition/whole-cluster/references.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { kubeletMovers, nodeStatusMover } from "#model/kubelet/steps.ts"
 import type { Pod } from "#model/objects/pod.ts"

@@ -16,7 +16,7 @@ import {
   type Result,
   type Stored
 } from "#model/composition/requests.ts"
-import { problemOfChange, withDefaults } from "#model/internal/whole-cluster/validation.ts"
+import { problemOfChange, withDefaults } from "#model/composition/whole-cluster/validation.ts"
 import { type Generations, kinds, resourceOfKind } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod, PodCondition } from "#model/objects/pod.ts"

@@ -1,7 +1,7 @@
 /** What Deployments, ReplicaSets, DaemonSets and Jobs guarantee, in a scope with one workload. */
 import type { StateProperty } from "#model/composition/scope.ts"
-import { invariant, isHealthy, isLive, isTrue, ofEachPod } from "#model/internal/guard-scopes/guarantees/terms.ts"
-import type { WriteGuarantee } from "#model/internal/guard-scopes/widening.ts"
+import { invariant, isHealthy, isLive, isTrue, ofEachPod } from "#model/composition/guard-scopes/guarantees/terms.ts"
+import type { WriteGuarantee } from "#model/composition/guard-scopes/widening.ts"
 
 export const keepsReady = (least: number): StateProperty => ({
   id: "workload.keeps-ready-pods",

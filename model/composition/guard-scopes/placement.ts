@@ -3,9 +3,14 @@ import { podScheduled, rolloutFinishes } from "#model/composition/properties.ts"
 import { patched } from "#model/composition/requests.ts"
 import { deploymentWith, hostnameLabel, nodesIn, selector, spreadOver } from "#model/composition/samples.ts"
 import type { RuleProperty, RuleScope } from "#model/composition/scope.ts"
-import { avoids, onePodPerNode, staysSpread, staysTogether } from "#model/internal/guard-scopes/guarantees/placement.ts"
-import { scheduler } from "#model/internal/guard-scopes/neighbours/cluster.ts"
-import { guardScope } from "#model/internal/guard-scopes/scope.ts"
+import {
+  avoids,
+  onePodPerNode,
+  staysSpread,
+  staysTogether
+} from "#model/composition/guard-scopes/guarantees/placement.ts"
+import { scheduler } from "#model/composition/guard-scopes/neighbours/cluster.ts"
+import { guardScope } from "#model/composition/guard-scopes/scope.ts"
 import type { Node, Taint } from "#model/objects/node.ts"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
 import { zoneLabel } from "#model/objects/taints.ts"

@@ -6,7 +6,7 @@
  * not searched: the scheduler's view has the nodes of other zones as cordoned.
  */
 import type { Caches } from "#model/caches.ts"
-import { metadataOf } from "#model/internal/new-objects.ts"
+import { metadataOf } from "#model/composition/new-objects.ts"
 import { patched, type Request } from "#model/composition/requests.ts"
 import { keyOf, type Objects } from "#model/kinds.ts"
 import type { Node } from "#model/objects/node.ts"

@@ -1,8 +1,8 @@
 /** What the EndpointSlice controller and the node controller guarantee. */
 import type { Observed } from "#model/composition/mover.ts"
 import type { StateProperty } from "#model/composition/scope.ts"
-import { invariant, isHealthy, isLive, isTrue } from "#model/internal/guard-scopes/guarantees/terms.ts"
-import type { WriteGuarantee } from "#model/internal/guard-scopes/widening.ts"
+import { invariant, isHealthy, isLive, isTrue } from "#model/composition/guard-scopes/guarantees/terms.ts"
+import type { WriteGuarantee } from "#model/composition/guard-scopes/widening.ts"
 import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
 
 const endpointProblem = ({ conditions, targetRef }: Endpoint, { pods }: Observed): string | undefined => {

@@ -3,7 +3,7 @@
  * its functions get copies of the objects in which each such field, while it is absent, has a getter that reports it.
  */
 import type { Stored } from "#model/composition/requests.ts"
-import { type WrittenFields, writtenFields } from "#model/internal/written-fields.ts"
+import { type WrittenFields, writtenFields } from "#model/composition/written-fields.ts"
 
 export interface UnwrittenField {
   /** Its name in model/default-components.ts. */

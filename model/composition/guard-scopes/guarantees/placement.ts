@@ -1,7 +1,7 @@
 /** Where the pods of a scope's one workload may run. */
 import type { Observed } from "#model/composition/mover.ts"
 import type { StateProperty } from "#model/composition/scope.ts"
-import { invariant } from "#model/internal/guard-scopes/guarantees/terms.ts"
+import { invariant } from "#model/composition/guard-scopes/guarantees/terms.ts"
 import type { Node } from "#model/objects/node.ts"
 
 /** The number of bound pods for each value of this label of the nodes. */

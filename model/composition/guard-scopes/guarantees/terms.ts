@@ -5,7 +5,7 @@
 import type { Observed } from "#model/composition/mover.ts"
 import type { Request } from "#model/composition/requests.ts"
 import type { StateProperty } from "#model/composition/scope.ts"
-import type { WriteGuarantee } from "#model/internal/guard-scopes/widening.ts"
+import type { WriteGuarantee } from "#model/composition/guard-scopes/widening.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
 export const isTrue = (

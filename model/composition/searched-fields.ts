@@ -2,7 +2,7 @@
  * The search's column of the table of fields: what `model-check -f` does with each kind, and with each modelled field
  * of a workload or a PDB. What is not listed makes the verdict inconclusive.
  */
-import { type Struct, structOf } from "#model/internal/field-tree.ts"
+import { type Struct, structOf } from "#model/objects/fields/tree.ts"
 import { type ApiObject, resourceOfKind } from "#model/kinds.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
 

@@ -8,9 +8,14 @@ import type { View as JobView, Write as JobWrite } from "#model/controllers/job/
 import * as replicaSetRules from "#model/controllers/replica-set/decision.ts"
 import type { View as ReplicaSetView, Write as ReplicaSetWrite } from "#model/controllers/replica-set/rules.ts"
 import * as statefulSetRules from "#model/controllers/stateful-set/writes.ts"
-import { withOtherImage, withoutOwner, wrongCounts, wrongPods } from "#model/internal/guard-scopes/neighbours/fields.ts"
-import type { Neighbours } from "#model/internal/guard-scopes/widening.ts"
-import { podOf } from "#model/internal/new-objects.ts"
+import {
+  withOtherImage,
+  withoutOwner,
+  wrongCounts,
+  wrongPods
+} from "#model/composition/guard-scopes/neighbours/fields.ts"
+import type { Neighbours } from "#model/composition/guard-scopes/widening.ts"
+import { podOf } from "#model/composition/new-objects.ts"
 import type { StatefulSet } from "#model/objects/stateful-set.ts"
 
 export const deployment: Neighbours<DeploymentView, DeploymentWrite> = {

@@ -1,7 +1,7 @@
 /** What a StatefulSet with OrderedReady guarantees, in a scope in which it is the only workload. */
 import type { StateProperty } from "#model/composition/scope.ts"
-import { invariant, isHealthy, ofEachPod } from "#model/internal/guard-scopes/guarantees/terms.ts"
-import type { WriteGuarantee } from "#model/internal/guard-scopes/widening.ts"
+import { invariant, isHealthy, ofEachPod } from "#model/composition/guard-scopes/guarantees/terms.ts"
+import type { WriteGuarantee } from "#model/composition/guard-scopes/widening.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
 const ordinalOf = ({ metadata }: Pod): number => Number(metadata.name.split("-").at(-1))

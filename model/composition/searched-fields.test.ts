@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import { deploymentWith } from "#model/composition/samples.ts"
-import * as column from "#model/internal/searched-fields.ts"
+import * as column from "#model/composition/searched-fields.ts"
 import { builtInKind, builtInResources } from "#model/kinds/catalogue.ts"
 import { fields } from "#model/objects/fields.ts"
 import { annotations } from "#model/objects/fields/annotations.ts"
