@@ -6,7 +6,6 @@ import { Cause, Console, Effect, Exit } from "effect"
 import { CliError, CliOutput, Command } from "effect/cli"
 import { helpText, plimsoll } from "#properties/harness/cli/command-tree.ts"
 import { BadInput, ExitWith, version } from "#properties/harness/engine/report/outcome.ts"
-import { withRepeatedFlags } from "#properties/harness/cli/repeated-flags.ts"
 import { verdictCommands } from "#properties/harness/cli/verdict-commands.ts"
 import { reportFlags } from "#properties/harness/engine/mode/shared-flags.ts"
 import { removeEarlierVerdicts } from "#properties/harness/engine/report/destinations.ts"
@@ -77,12 +76,11 @@ const removeVerdictsNamedIn = ([name, ...args]: ReadonlyArray<string>): void => 
 
 export const runCommandLine = async (args: ReadonlyArray<string>): Promise<number> => {
   knownSecrets.clear()
-  const words = withRepeatedFlags(args)
   const exit = await Effect.runPromiseExit(
-    requireSeparator(words).pipe(
-      Effect.andThen(requireClientSeparator(words)),
-      Effect.andThen(Command.runWith(plimsoll, { version, renderErrors: true })(words)),
-      Effect.provideService(CliOutput.Presenter, presenterFor(words.includes("--verbose"))),
+    requireSeparator(args).pipe(
+      Effect.andThen(requireClientSeparator(args)),
+      Effect.andThen(Command.runWith(plimsoll, { version, renderErrors: true })(args)),
+      Effect.provideService(CliOutput.Presenter, presenterFor(args.includes("--verbose"))),
       Effect.provide(NodeServices.layer)
     ))
   const code = exitCode(exit)

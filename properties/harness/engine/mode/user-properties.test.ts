@@ -4,7 +4,6 @@ import { describe, expect, it } from "vitest"
 import { properties } from "#properties/all.ts"
 import { select } from "#properties/harness/engine/check/selection.ts"
 import { judging } from "#properties/harness/engine/mode/checks.ts"
-import { withRepeatedFlags } from "#properties/harness/cli/repeated-flags.ts"
 import { loadChoice } from "#properties/harness/engine/mode/user-properties.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { run } from "#properties/harness/engine/run.ts"
@@ -32,10 +31,6 @@ describe("--only and --skip", () => {
     expect(() => ids({ only: ["routes-converge"] })).toThrow("similar ids are route.routes-converge")
     expect(() => ids({ only: ["route.*"], skip: ["route.*"] })).toThrow("leave nothing to check")
     expect(() => ids({ properties: [{ ...properties[0], make: () => () => 1 }] })).toThrow("two properties")
-  })
-  it("take several values, but no file", () => {
-    expect(withRepeatedFlags(["judge", "--only", "a.b", "c.*", "audit.log", "d.e"]))
-      .toEqual(["judge", "--only", "a.b", "--only", "c.*", "audit.log", "d.e"])
   })
 })
 
