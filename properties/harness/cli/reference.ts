@@ -50,8 +50,8 @@ Results go to stdout; progress and errors go to stderr.
 \`NO_COLOR\` and \`FORCE_COLOR\` control colour, and \`plimsoll --completions bash\`
 (or \`zsh\`, \`fish\`) prints a completion script.
 
-Input files may be gzipped, in UTF-8 or UTF-16, and have any line ends; \`-\` reads standard input. Control characters
-from a file are printed as escapes such as \`\\u001b\`.
+Input files may be gzipped, in UTF-8 or in UTF-16 with a byte order mark, and have any line ends; \`-\` reads standard
+input. Control characters from a file are printed as escapes such as \`\\u001b\`.
 `
 
 const codesAndLimits = `## Exit codes

@@ -1,4 +1,5 @@
 /** Sends the requests of cases to the user's cluster. */
+import { text as textOf } from "node:stream/consumers"
 import { builtInApiResource } from "#impl/http/api-resources.ts"
 import type { Request } from "#impl/ports/api.ts"
 import { builtInResources } from "#model/kinds/catalogue.ts"
@@ -7,7 +8,6 @@ import { OwnWrites } from "#properties/harness/component/whole-cluster/own-write
 import { httpRequestOf } from "#properties/harness/external/on-kubernetes/http-request.ts"
 import { type Cluster, withRetries } from "#properties/harness/judge/record/cluster.ts"
 import { describeError, statusOf } from "#properties/harness/judge/record/errors.ts"
-import { textOf } from "#properties/harness/judge/record/lines.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { itemsOf } from "#properties/harness/judge/read/observations.ts"
 

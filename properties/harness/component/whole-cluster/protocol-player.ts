@@ -1,4 +1,5 @@
 /** Plays one case of the API server's suite, and stops at the first response that breaks a requirement. */
+import { text as textOf } from "node:stream/consumers"
 import type { Difference } from "#model/difference.ts"
 import { checkLabel } from "#properties/harness/component/whole-cluster/names.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
@@ -15,7 +16,7 @@ import { differenceFrom } from "#properties/harness/cases/protocol/pattern.ts"
 import { named, post } from "#properties/harness/cases/protocol/requests.ts"
 import { type Cluster, type Response, withRetries } from "#properties/harness/judge/record/cluster.ts"
 import { describeError, statusOf } from "#properties/harness/judge/record/errors.ts"
-import { linesOf, textOf } from "#properties/harness/judge/record/lines.ts"
+import { linesOf } from "#properties/harness/judge/record/lines.ts"
 
 export interface BrokenRequirement {
   readonly status: "failed"

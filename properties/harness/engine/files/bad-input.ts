@@ -14,7 +14,8 @@ const reasons = new Map([
   ["ENOENT", "there is no such file"], ["EACCES", "permission was denied"], ["EISDIR", "it is a directory"],
   ["ENOTDIR", "a part of the path is not a directory"], ["ENOSPC", "the disk is full"],
   ["EROFS", "the file system is read-only"], ["EEXIST", "a file of that name exists"],
-  ["Z_DATA_ERROR", "its gzip data is damaged"], ["Z_BUF_ERROR", "its gzip data is cut short"]
+  ["Z_DATA_ERROR", "its gzip data is damaged"], ["Z_BUF_ERROR", "its gzip data is cut short"],
+  ["ERR_ENCODING_INVALID_ENCODED_DATA", "it is neither UTF-8 nor UTF-16 with a byte order mark; save it as UTF-8"]
 ])
 
 /** The cause of a failed read or write, as a clause: "there is no such file". */

@@ -1,24 +1,34 @@
-/** Recognises gzip and the text encoding from a file's first bytes, and decodes to text with "\n" line ends. */
+/** Recognises gzip and a byte order mark, and decodes bytes to text with "\n" line ends. */
 import { TextDecoder } from "node:util"
 
 export const isGzip = (bytes: Uint8Array): boolean => bytes[0] === 0x1f && bytes[1] === 0x8b
 
-/** UTF-16 shows in its byte order mark or, without one, in the zero bytes of two ASCII characters. */
-export const encodingOf = ([a, b, c, d]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" => {
-  if ((a === 0xff && b === 0xfe) || (a !== 0 && b === 0 && c !== 0 && d === 0)) return "utf-16le"
-  return (a === 0xfe && b === 0xff) || (a === 0 && b !== 0 && c === 0 && d !== 0) ? "utf-16be" : "utf-8"
+/** Windows PowerShell writes UTF-16 with a byte order mark when output is redirected to a file. */
+const encodingOf = ([first, second]: Uint8Array): string => {
+  if (first === 0xff && second === 0xfe) return "utf-16le"
+  return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8"
 }
 
 /** Converts CRLF and CR to LF, and also the CR CR LF that a second conversion to CRLF leaves. */
-export const withUnixLineEnds = (text: string): string =>
+const withUnixLineEnds = (text: string): string =>
   text.includes("\r") ? text.replace(/\r\r?\n|\r/g, "\n") : text
 
-/** Decodes chunks of bytes. It drops a byte order mark, and chunks may split a character or a CRLF. */
+/**
+ * Decodes a whole file. Throws an error with the code ERR_ENCODING_INVALID_ENCODED_DATA for invalid bytes. It drops an
+ * incomplete last character, which a killed writer may leave.
+ */
+export const decodeText = (bytes: Uint8Array): string =>
+  withUnixLineEnds(new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes, { stream: true }))
+
+/**
+ * Decodes chunks of bytes, which may split a character or a CRLF. Invalid bytes become U+FFFD, so that a damaged record
+ * does not hide the rest of a log.
+ */
 export class ChunkDecoder {
   readonly #decoder: TextDecoder
   #pending = ""
 
-  /** `first` has at least four bytes, unless the file is shorter. */
+  /** `first` has at least two bytes, unless the file is shorter. */
   constructor(first: Uint8Array) {
     this.#decoder = new TextDecoder(encodingOf(first))
   }

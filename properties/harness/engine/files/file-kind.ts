@@ -72,7 +72,7 @@ const tableHeading = /^(?:EVENT +)?(?:NAMESPACE +)?(?:NAME|LAST SEEN) {2,}[A-Z]/
 
 /** zip, bzip2, xz, zstd and tar, as their first bytes look after decoding. */
 const isArchive = (head: string): boolean => head.startsWith("PK\u0003\u0004") || /^BZh\d1AY/.test(head) ||
-  head.startsWith("7zXZ", 1) || /^\([\ufffd\u00b5]\/[\ufffd\u00fd]/.test(head) || head.startsWith("ustar", 257)
+  head.startsWith("7zXZ", 1) || head.startsWith("(\ufffd/\ufffd") || head.startsWith("ustar", 257)
 
 const isCsv = ([first = "", ...others]: ReadonlyArray<string>): boolean => /^sep=.$/.test(first) ||
   [",", ";", "\t"].some((separator) => {

@@ -40,7 +40,7 @@ describe("encodings", () => {
   it.each([
     ["UTF-8", lines], ["a byte order mark", `\ufeff${lines}`], ["CRLF", lines.replaceAll("\n", "\r\n")],
     ["CR", lines.replaceAll("\n", "\r")], ["UTF-16LE", utf16(`\ufeff${lines}`)],
-    ["UTF-16BE", utf16(`\ufeff${lines}`).swap16()], ["UTF-16 without a mark", utf16(lines)], ["gzip", gzipSync(lines)],
+    ["UTF-16BE", utf16(`\ufeff${lines}`).swap16()], ["gzip", gzipSync(lines)],
     ["gzipped UTF-16", gzipSync(utf16(`\ufeff${lines}`))],
     ["two gzip members", Buffer.concat([gzipSync(lines.slice(0, 5)), gzipSync(lines.slice(5))])],
     ["gzip with padding", Buffer.concat([gzipSync(lines), Buffer.alloc(40_000)])]
@@ -51,8 +51,11 @@ describe("encodings", () => {
     expect(await all(linesOf(input))).toEqual(json.map((text, i) => ({ text, number: i + 1 })))
     expect((await all(recordsOf(input))).map(({ value }) => value)).toEqual(values)
   })
-  it("reads a single-byte encoding as Latin-1", () => {
-    expect(readText(write(Buffer.from("näme\n", "latin1")))).toBe("näme\n")
+  it("refuses a file in a single-byte encoding", () => {
+    expect(() => readText(write(Buffer.from("näme\n", "latin1")))).toThrow("neither UTF-8 nor UTF-16")
+  })
+  it("reads a file that ends within a character", () => {
+    expect(readText(write(Buffer.from("a\né").subarray(0, -1)))).toBe("a\n")
   })
   it("delivers everything before the cut of a gzip file, and reports the cut", async () => {
     const packed = gzipSync(lines.repeat(5_000))

@@ -92,8 +92,8 @@ async function* textOf(path: string, progress: { read: number }, onCut: () => vo
   if (text !== undefined) return yield text
   try {
     const [magic, raw] = await peek(bytesOf(path, progress), 2)
-    const [first, bytes] = await peek(isGzip(Buffer.concat(magic, 2)) ? gunzipped(raw, onCut) : raw, 4)
-    const decoder = new ChunkDecoder(Buffer.concat(first, 4))
+    const [first, bytes] = await peek(isGzip(Buffer.concat(magic, 2)) ? gunzipped(raw, onCut) : raw, 2)
+    const decoder = new ChunkDecoder(Buffer.concat(first, 2))
     for await (const chunk of bytes) yield decoder.take(chunk)
     yield decoder.end()
   } catch (error) {

@@ -1,10 +1,8 @@
 /** Reads a small file whole and synchronously, with the decoding and the limits of the streaming readers. */
-import { isUtf8 } from "node:buffer"
 import { closeSync, fstatSync, openSync, readSync } from "node:fs"
-import { TextDecoder } from "node:util"
 import { constants, gunzipSync } from "node:zlib"
 import { cannotRead, errorCode, nameOf } from "#properties/harness/engine/files/bad-input.ts"
-import { encodingOf, isGzip, withUnixLineEnds } from "#properties/harness/engine/files/encoding.ts"
+import { decodeText, isGzip } from "#properties/harness/engine/files/encoding.ts"
 import { inputLimits, overLimit } from "#properties/harness/engine/files/limits.ts"
 
 /** The text of each pipe, by path. It is cached because a pipe can be read only once. */
@@ -38,16 +36,6 @@ const readAll = (descriptor: number, name: string): Buffer => {
   return Buffer.concat(chunks)
 }
 
-/**
- * Decodes UTF-8 or UTF-16. Falls back to Latin-1 if the bytes are invalid UTF-8 and have no valid multi-byte character,
- * because spreadsheets save CSV in a single-byte encoding.
- */
-const decode = (bytes: Buffer): string => {
-  const encoding = encodingOf(bytes)
-  const text = new TextDecoder(encoding).decode(bytes)
-  return encoding === "utf-8" && !isUtf8(bytes) && !/[\u0080-\ufffc]/.test(text) ? bytes.toString("latin1") : text
-}
-
 const checkLineLimits = (text: string, name: string): void => {
   for (let from = 0; text.length - from > inputLimits.line;) {
     const end = text.lastIndexOf("\n", from + inputLimits.line)
@@ -74,7 +62,7 @@ export const readText = (path: string): string => {
   try {
     if (path !== "-") descriptor = openSync(path, "r")
     const raw = readAll(descriptor, name)
-    const text = withUnixLineEnds(decode(isGzip(raw) ? gunzip(raw, name) : raw))
+    const text = decodeText(isGzip(raw) ? gunzip(raw, name) : raw)
     checkLineLimits(text, name)
     if (path === "-" || !fstatSync(descriptor).isFile()) pipeCache.set(path, text)
     return text

@@ -6,6 +6,7 @@
  */
 import { statSync } from "node:fs"
 import type { IncomingMessage } from "node:http"
+import { text as textOf } from "node:stream/consumers"
 import type { Readable } from "node:stream"
 import { setTimeout as sleep } from "node:timers/promises"
 import { isDeepStrictEqual } from "node:util"
@@ -16,7 +17,6 @@ import type { Fields } from "#properties/harness/judge/record/fields.ts"
 import {
   type Context, kubeconfigFiles, loadContext, type Selection
 } from "#properties/harness/judge/record/kubeconfig.ts"
-import { textOf } from "#properties/harness/judge/record/lines.ts"
 import type { Session } from "#properties/harness/judge/record/plugin-process.ts"
 import { hostOf, isLoopback, parseProxy, proxyFor } from "#properties/harness/judge/record/proxy.ts"
 import { type Route, send } from "#properties/harness/judge/record/transport.ts"

@@ -12,7 +12,7 @@ import { homedir } from "node:os"
 import { delimiter, join } from "node:path"
 import { isatty } from "node:tty"
 import { type Document, LineCounter, parseDocument } from "yaml"
-import { encodingOf, withUnixLineEnds } from "#properties/harness/engine/files/encoding.ts"
+import { decodeText } from "#properties/harness/engine/files/encoding.ts"
 import { describeError, CannotRecord, codeOf } from "#properties/harness/judge/record/errors.ts"
 import { Fields } from "#properties/harness/judge/record/fields.ts"
 
@@ -47,12 +47,9 @@ export interface Context {
   readonly user: Fields
 }
 
-/** Windows PowerShell writes UTF-16 when output is redirected to a file. */
-const decode = (bytes: Buffer): string => withUnixLineEnds(new TextDecoder(encodingOf(bytes)).decode(bytes))
-
 /** Parses one kubeconfig. Throws the file system's error if the file cannot be read. */
 export const parseKubeconfig = (file: string): { readonly document: Document; readonly text: string } => {
-  const text = decode(readFileSync(file))
+  const text = decodeText(readFileSync(file))
   const lineCounter = new LineCounter()
   const document = parseDocument(text, { lineCounter, merge: true, uniqueKeys: false, logLevel: "silent" })
   const [error] = document.errors

@@ -17,9 +17,3 @@ export const linesOf = async function*(stream: Readable): AsyncGenerator<string>
     if (from < chunk.length) partialLine.push(chunk.subarray(from))
   }
 }
-
-export const textOf = async (stream: Readable): Promise<string> => {
-  const chunks: Array<Buffer> = []
-  for await (const chunk of stream as AsyncIterable<Buffer>) chunks.push(chunk)
-  return Buffer.concat(chunks).toString("utf8")
-}

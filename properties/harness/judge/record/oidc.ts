@@ -6,10 +6,10 @@
  */
 import { realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs"
 import type { OutgoingHttpHeaders } from "node:http"
+import { text as textOf } from "node:stream/consumers"
 import { describeError, CannotRecord } from "#properties/harness/judge/record/errors.ts"
 import { Fields } from "#properties/harness/judge/record/fields.ts"
 import { parseKubeconfig } from "#properties/harness/judge/record/kubeconfig.ts"
-import { textOf } from "#properties/harness/judge/record/lines.ts"
 import type { Credential, Session } from "#properties/harness/judge/record/plugin-process.ts"
 import { proxyFor } from "#properties/harness/judge/record/proxy.ts"
 import { send, withTimeout } from "#properties/harness/judge/record/transport.ts"

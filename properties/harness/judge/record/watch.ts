@@ -8,11 +8,12 @@
  *      └──────────────────┴────────────────────┘          403 on the first list: over
  */
 import type { Readable } from "node:stream"
+import { text as textOf } from "node:stream/consumers"
 import { exponentialBackoff_ms } from "#properties/framework/backoff.ts"
 import type { Cluster } from "#properties/harness/judge/record/cluster.ts"
 import { describeError, statusOf } from "#properties/harness/judge/record/errors.ts"
 import type { ApiResource } from "#properties/harness/judge/record/kinds.ts"
-import { linesOf, textOf } from "#properties/harness/judge/record/lines.ts"
+import { linesOf } from "#properties/harness/judge/record/lines.ts"
 import { membersOf, onOneLine, resourceVersionOf, stringOf } from "#properties/harness/judge/record/raw.ts"
 import type { Redact } from "#properties/harness/judge/record/redact.ts"
 import { withTimeout } from "#properties/harness/judge/record/transport.ts"
