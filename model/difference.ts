@@ -1,6 +1,7 @@
 /** How an object differs from what a rule requires. Failure messages and reports are made of these. */
 import { equal } from "#model/objects/equality.ts"
 import { isOverlooked } from "#model/difference/overlooked-fields.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 export interface NamedObject {
   readonly kind: string
@@ -38,9 +39,6 @@ export const differenceText = ({ cause, expected, field, found, object }: Differ
 }
 
 type Fields = Readonly<Record<string, unknown>>
-
-const isRecord = (value: unknown): value is Fields =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
 
 /** The innermost field in which the two values differ first. Lists are compared as a whole. */
 export const differenceAt = (field: string, found: unknown, expected: unknown): Difference | undefined => {

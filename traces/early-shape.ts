@@ -5,10 +5,11 @@
  * Those convert without loss. Some events have no counterpart today, or lack a field that cannot be reconstructed:
  * `show` prints them as they are, and `judge` leaves them out.
  */
+import { Predicate } from "effect"
 import type { Line } from "#model/events.ts"
 
 type Json = Readonly<Record<string, unknown>>
-const isObject = (value: unknown): value is Json => typeof value === "object" && value !== null && !Array.isArray(value)
+const isObject = Predicate.isReadonlyObject
 
 const removedEvents: ReadonlySet<string> = new Set([
   "createsExpected", "batchStarted", "podCreated", "podCreateFailed", "createsEnded", "deletesExpected", "podDeleted",

@@ -5,7 +5,7 @@
  *   violation (`reaches`), or it would test nothing.
  * - The input of a planted bug (`bug`) must still cause its violation when the bug is planted.
  */
-import { Schema } from "effect"
+import { Predicate, Schema } from "effect"
 import type { Line } from "#model/events.ts"
 import { Header } from "#traces/format.ts"
 import { Names } from "#traces/names.ts"
@@ -90,8 +90,7 @@ export const encodeRegression = (regression: Regression & { readonly broke: { re
   return `${fields(Object.fromEntries(Object.entries(stored).filter(([, value]) => value !== undefined)), "")}\n`
 }
 
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
+const isRecord = Predicate.isReadonlyObject
 /** Matches only the named fields of an object, at any depth. */
 const matches = (actual: unknown, pattern: unknown): boolean => isRecord(actual) && isRecord(pattern)
   ? Object.entries(pattern).every(([field, value]) => matches(actual[field], value))

@@ -16,6 +16,7 @@ import { canonical, roundedToMilli } from "#model/objects/quantity.ts"
 import { microTimeOf, millisOf, timeOf } from "#model/objects/time.ts"
 import { type Gate, isAtLeast } from "#model/kinds/releases.ts"
 import { addedFields, areOn } from "#model/kinds/releases/additions.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 export interface Problems {
   /** "unknown field \"spec.colour\"" */
@@ -157,9 +158,6 @@ const listedQuantity: Decoder = (value, path, problems) => {
   const decoded = quantity(value, path, problems) as string | undefined
   return decoded && roundedToMilli(decoded)
 }
-
-const isRecord = (value: unknown): value is Fields =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
 
 /** The schemas whose values are worth caching. For smaller ones the cache costs more than decoding again. */
 const isLarge = (schemaName: string): boolean => /\.Pod(Template)?Spec$/.test(schemaName)

@@ -4,9 +4,7 @@
  * The available library mutates its target, and does not know the merge keys that a strategic merge patch needs.
  */
 import { ownValue, setOwn } from "#model/objects/own.ts"
-
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
+import { isRecord } from "#model/objects/record.ts"
 
 /** The target with the patch applied. Shares what the patch does not touch; neither argument is changed. */
 export const mergePatch = (target: unknown, patch: unknown): unknown => {

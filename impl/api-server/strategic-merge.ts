@@ -7,14 +7,12 @@
 import { schemaAt, type SchemaNode } from "#impl/api-server/schema-tree.ts"
 import { equal } from "#model/objects/equality.ts"
 import { ownValue, setOwn } from "#model/objects/own.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 
 /** The patch is malformed: it has an unknown directive, or a list element without its merge key. */
 export class BadPatch extends Error {}
-
-const isRecord = (value: unknown): value is Fields =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
 
 const directive = "$patch"
 const retainKeys = "$retainKeys"

@@ -1,6 +1,6 @@
 /** Reads typed fields from a body that the HTTP server answers itself. A field of another type is a bad request. */
 import { invalidRequest } from "#impl/http/refusals.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 export class BodyFields {
   readonly given: Readonly<Record<string, unknown>>

@@ -6,7 +6,7 @@ import type { Target } from "#impl/http/paths.ts"
 import { invalidRequest, Refusal, unsupportedMediaType } from "#impl/http/refusals.ts"
 import type { PatchType, Request } from "#impl/ports/api.ts"
 import { type Causes, forbidden, invalidValue, required, tooLong } from "#model/objects/causes.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 export interface Received {
   readonly method: string

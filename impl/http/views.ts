@@ -11,8 +11,8 @@ import type { ApiResource, View } from "#impl/http/api-resources.ts"
 import type { Target } from "#impl/http/paths.ts"
 import { invalidRequest, notSimulated } from "#impl/http/refusals.ts"
 import type { Request } from "#impl/ports/api.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
 import type { HorizontalPodAutoscaler } from "#model/objects/horizontal-pod-autoscaler.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 

@@ -5,7 +5,7 @@
  */
 import type { ApiObject } from "#model/kinds.ts"
 import type { Definition } from "#model/objects/custom-resource-definition.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { webhookUrl } from "#model/objects/webhook-url.ts"
 
 export const conversionTimeout_ms = 30_000

@@ -13,6 +13,7 @@ import { hasFormat } from "#model/objects/string-formats.ts"
 import { checkKind } from "#model/objects/definition/names.ts"
 import { validateMeta } from "#model/objects/metadata-rules.ts"
 import { pathSegment } from "#model/objects/names.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 type Bound =
   | "minimum"
@@ -60,8 +61,6 @@ export interface CustomSchema extends Readonly<Partial<Record<Bound, number> & R
 }
 type Fields = Readonly<Record<string, unknown>>
 
-export const isRecord = (value: unknown): value is Fields =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
 const anything: CustomSchema = { "x-kubernetes-preserve-unknown-fields": true, nullable: true }
 export const fieldOf = (
   { additionalProperties: rest, properties }: CustomSchema,

@@ -2,6 +2,7 @@
  * Kubernetes' dialect of JSONPath, without the braces of a template. A missing key matches nothing.
  * Source: client-go util/jsonpath, v0.36.
  */
+import { isRecord } from "#model/objects/record.ts"
 type Values = ReadonlyArray<unknown>
 type Step = (values: Values) => Values
 
@@ -27,7 +28,7 @@ const field = (text: string): Step => {
   if (text === "*") return (values) => values.flatMap(childrenOf)
   const name = text.replaceAll("\\", "")
   const hasField = (value: unknown): value is Readonly<Record<string, unknown>> =>
-    typeof value === "object" && value !== null && !Array.isArray(value) && Object.hasOwn(value, name)
+    isRecord(value) && Object.hasOwn(value, name)
   return (values) => values.filter(hasField).map((value) => value[name])
 }
 

@@ -7,9 +7,10 @@ import { definitions, isCustom } from "#model/kinds/catalogue.ts"
 import {
   asDefinition, cleanupFinalizer, type Definition, isEstablished
 } from "#model/objects/custom-resource-definition.ts"
-import { type CustomSchema, isRecord } from "#model/objects/custom-schema.ts"
+import type { CustomSchema } from "#model/objects/custom-schema.ts"
 import { equal } from "#model/objects/equality.ts"
 import { ownValue } from "#model/objects/own.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { sync_ms } from "#properties/framework/history/bounds.ts"
 import { definitionOf, separatesStatus } from "#properties/framework/history/definitions.ts"
 import type { Stored } from "#properties/framework/history/store.ts"

@@ -18,8 +18,8 @@ import { decodeBody } from "#impl/api-server/decode.ts"
 import type { Patched } from "#impl/api-server/patch.ts"
 import { badRequest, failure, plainError } from "#impl/api-server/status.ts"
 import { apiVersionOf } from "#model/kinds.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
 import { equal } from "#model/objects/equality.ts"
+import { isRecord } from "#model/objects/record.ts"
 import type { Status } from "#model/objects/status.ts"
 
 interface Configuration extends Managed {

@@ -5,7 +5,7 @@
  * set, `i:0` for an index. A node is a member if it is empty or has the key ".". Operations share unchanged nodes.
  * Source: structured-merge-diff v6 fieldpath/{set,serialize,element}.go.
  */
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 export interface FieldNode { readonly [element: string]: FieldNode }
 /** The empty set is undefined. */

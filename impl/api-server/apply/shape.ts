@@ -5,9 +5,10 @@
  */
 import { elementText, sortedJson } from "#impl/api-server/apply/field-set.ts"
 import type { Form } from "#impl/api-server/body.ts"
-import { type CustomSchema, isRecord } from "#model/objects/custom-schema.ts"
+import type { CustomSchema } from "#model/objects/custom-schema.ts"
 import { approximated } from "#model/objects/large-integers.ts"
 import { ownValue } from "#model/objects/own.ts"
+import { isRecord } from "#model/objects/record.ts"
 import schemas from "#model/objects/schemas.json" with { type: "json" }
 
 interface Schema extends CustomSchema {

@@ -7,9 +7,9 @@ import {
   childrenOf, difference, fieldElement, type FieldSet, intersection, isMember, leaf, nodeOf, union
 } from "#impl/api-server/apply/field-set.ts"
 import type { Shape } from "#impl/api-server/apply/shape.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
 import { equal } from "#model/objects/equality.ts"
 import { ownValue } from "#model/objects/own.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 type Items = ReadonlyArray<unknown>

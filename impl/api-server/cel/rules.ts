@@ -22,9 +22,10 @@ import {
   required,
   unfit
 } from "#model/objects/causes.ts"
-import { type CustomSchema, fieldOf, isRecord, oldItems, pathOf, type Rule } from "#model/objects/custom-schema.ts"
+import { type CustomSchema, fieldOf, oldItems, pathOf, type Rule } from "#model/objects/custom-schema.ts"
 import { equal } from "#model/objects/equality.ts"
 import { ownValue } from "#model/objects/own.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 const reasons = ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"]
 

@@ -13,7 +13,7 @@ import { patchObject } from "#impl/api-server/patch.ts"
 import { toJson } from "#model/objects/cel/json.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { Mutation } from "#model/objects/admission-policy.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 const atomicPaths = (shape: Shape, value: unknown, path = ""): ReadonlyArray<string> => {
   if (typeof value !== "object" || value === null || shape.type === undefined) return []

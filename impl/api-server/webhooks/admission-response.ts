@@ -5,10 +5,10 @@
  */
 import { failure } from "#impl/api-server/status.ts"
 import type { WebhookAnswer } from "#impl/ports/webhooks.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
 import { parseExactJson } from "#model/objects/large-integers.ts"
 import type { Status } from "#model/objects/status.ts"
 import type { Phase } from "#impl/api-server/webhooks/matching.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 export type Decided =
   | { readonly type: "allowed"; readonly patch: ReadonlyArray<object>; readonly warnings: ReadonlyArray<string> }

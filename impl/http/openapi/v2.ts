@@ -7,8 +7,8 @@
  */
 import type { ApiResource } from "#impl/http/api-resources.ts"
 import { partOf, refPrefix } from "#impl/http/openapi.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
 import { defaultRelease } from "#model/kinds/releases.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 export interface Schema {
   readonly $ref?: string

@@ -6,9 +6,9 @@
 import { ageOf, type Cell, type Column } from "#impl/http/tables/cells.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { Version } from "#model/objects/custom-resource-definition.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
 import { compileJsonPath } from "#model/objects/json-path.ts"
 import { exactJson, isLargeInteger } from "#model/objects/large-integers.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 type PrinterColumns = NonNullable<Version["additionalPrinterColumns"]>
 

@@ -1,6 +1,7 @@
 /** Traverses the schema of a CustomResourceDefinition. */
 import { type Causes, invalidValue, required } from "#model/objects/causes.ts"
-import { type CustomSchema, isRecord } from "#model/objects/custom-schema.ts"
+import type { CustomSchema } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 /** A schema, and its path in the definition. */
 export interface Part {

@@ -1,5 +1,5 @@
 /** The fields that the outcome of a case demands. */
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import type { Situation } from "#properties/harness/cases/case.ts"
 
 export interface Demand {

@@ -7,6 +7,7 @@
  */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { after, type Fields } from "#properties/harness/engine/generators/sessions/steps.ts"
 import type { Situation, Suite } from "#properties/harness/cases/case.ts"
 import type { Counts } from "#properties/harness/cases/outcomes.ts"
@@ -27,19 +28,17 @@ interface Request {
   readonly patch?: Fields
 }
 
-const isMap = (value: unknown): value is Fields => typeof value === "object" && value !== null && !Array.isArray(value)
-
 /** `versions` are the object and the merge patches that followed, the newest first. */
 const inverseOf = (patch: unknown, versions: ReadonlyArray<unknown>): unknown => {
-  if (!isMap(patch)) return versions[0] ?? null
+  if (!isRecord(patch)) return versions[0] ?? null
   const valuesOf = (key: string): ReadonlyArray<unknown> =>
-    versions.map((version) => (isMap(version) ? version[key] : null)).filter((value) => value !== undefined)
+    versions.map((version) => (isRecord(version) ? version[key] : null)).filter((value) => value !== undefined)
   return Object.fromEntries(Object.entries(patch).map(([key, value]) => [key, inverseOf(value, valuesOf(key))]))
 }
 
 /** For a strategic patch that sets one condition. */
 const oppositeCondition = ({ status }: Fields): Fields | undefined => {
-  const [condition, ...others] = (isMap(status) ? (status["conditions"] ?? []) : []) as ReadonlyArray<Fields>
+  const [condition, ...others] = (isRecord(status) ? (status["conditions"] ?? []) : []) as ReadonlyArray<Fields>
   if (condition === undefined || others.length > 0) return undefined
   return { status: { conditions: [{ ...condition, status: condition["status"] === "True" ? "False" : "True" }] } }
 }
@@ -49,7 +48,7 @@ const oneWayFields = ["activeDeadlineSeconds", "schedulingGates", "volumeName"]
 
 const revertingPatch = ({ given, workers = [] }: Situation, change: Request): unknown => {
   const { spec } = change.patch!
-  if (isMap(spec) && oneWayFields.some((field) => field in spec)) return undefined
+  if (isRecord(spec) && oneWayFields.some((field) => field in spec)) return undefined
   if (change.subresource !== undefined) return oppositeCondition(change.patch!)
   if (change.type !== undefined) return undefined
   const earlier = given

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs"
 import { basename, join } from "node:path"
 import type { ScriptObject } from "#model/events/steps.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { applyCommand } from "#properties/harness/manifests/application/apply-command.ts"
 import { unlessMalformed } from "#properties/harness/manifests/application/objects.ts"
 import type { Prepared } from "#properties/harness/manifests/application/prepare.ts"
@@ -21,7 +22,6 @@ import type { Workload } from "#properties/harness/controller/trials/workload.ts
 import { checkExpectationsFile } from "#properties/harness/engine/files/expectations.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { readDocuments } from "#properties/harness/engine/files/decode.ts"
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
 import type { ChartOptions } from "#properties/harness/manifests/render/helm.ts"
 import { type Manifest, originOf } from "#properties/harness/manifests/render/manifest.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
@@ -68,7 +68,7 @@ export interface ControllerInput extends Read {
 const isScenario = (path: string): boolean => {
   if (path === "-" || !existsSync(path) || !statSync(path).isFile() || path.endsWith(".tgz")) return false
   const value = readDocuments(path)[0]?.value
-  return isMapping(value) && !("apiVersion" in value) && ("manifests" in value || "steps" in value)
+  return isRecord(value) && !("apiVersion" in value) && ("manifests" in value || "steps" in value)
 }
 
 const fromScenario = async (flags: ControllerFlags, path: string): Promise<Read> => {

@@ -13,11 +13,12 @@ import { storageClassesFor, topologyDemandsOf, volumeHostsOf } from
   "#properties/harness/manifests/cluster-description/storage.ts"
 import { BadInput, nameOf } from "#properties/harness/engine/files/bad-input.ts"
 import { decodeAt, readOwnDocuments } from "#properties/harness/engine/files/decode.ts"
-import { badInputAt, isMapping } from "#properties/harness/engine/files/documents.ts"
+import { badInputAt } from "#properties/harness/engine/files/documents.ts"
 import { runLimits } from "#properties/harness/engine/files/run-limits.ts"
 import { type Manifest, objectsIn } from "#properties/harness/manifests/render/manifest.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import { releaseOf } from "#model/kinds/releases.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { laterFieldWarnings, releaseOfDescription } from "#properties/harness/manifests/kubernetes-release.ts"
 
 const without = (record: unknown, isDropped: (key: string, value: unknown) => boolean): Record<string, unknown> =>
@@ -27,7 +28,7 @@ const without = (record: unknown, isDropped: (key: string, value: unknown) => bo
 const groupOfNode = ({ file, line, object }: Manifest): NodeGroup => {
   const { labels = {}, name } = object.metadata
   const allocatable = fieldOf(object, "status.allocatable")
-  if (object.kind !== "Node" || !isMapping(allocatable)) {
+  if (object.kind !== "Node" || !isRecord(allocatable)) {
     throw new BadInput({ message: `${file}:${line}: expected a Node with status.allocatable, found ${object.kind}` })
   }
   const taints = [fieldOf(object, "spec.taints") ?? []].flat()

@@ -1,10 +1,6 @@
 /** Compares a response with a pattern. docs/reference/api-server-suite.md defines the patterns. */
 import { type Difference, valueText } from "#model/difference.ts"
-
-type Fields = Readonly<Record<string, unknown>>
-
-const isRecord = (value: unknown): value is Fields =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
+import { isRecord } from "#model/objects/record.ts"
 
 const matches = (value: unknown, pattern: unknown): boolean => differenceFrom(pattern, value) === undefined
 const isDecimal = (value: unknown): value is string => typeof value === "string" && /^\d+$/.test(value)

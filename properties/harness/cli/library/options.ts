@@ -1,5 +1,6 @@
 /** Validates the options of the library's functions, because a misspelt option would otherwise make a test pass. */
 import { inspect } from "node:util"
+import { isRecord } from "#model/objects/record.ts"
 import { nearestHint } from "#properties/framework/nearest-name.ts"
 
 export interface OptionType {
@@ -14,8 +15,6 @@ export interface OptionType {
 export type OptionTypes<Options> = { readonly [Key in keyof Options]-?: OptionType }
 
 const ofType = (type: string, expected: string): OptionType => ({ expected, hasType: (value) => typeof value === type })
-const isRecord = (value: unknown): value is object =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
 
 export const boolean: OptionType = ofType("boolean", "true or false")
 export const text: OptionType = ofType("string", "a string")

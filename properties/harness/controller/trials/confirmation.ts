@@ -1,7 +1,6 @@
 /** Reduces what a quick trial found to a few steps, and confirms it in a trial that waits for every timer. */
 import { mergePatch } from "#impl/api-server/merge-patch.ts"
 import type { ScriptObject, Step } from "#model/events/steps.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
 import { causeOf } from "#properties/harness/controller/trials/causes.ts"
 import type { Snapshot } from "#properties/harness/controller/trials/checks/transition.ts"
 import {
@@ -24,6 +23,7 @@ import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 import type { ControllerFault } from "#properties/harness/manifests/scenario/controller-faults.ts"
 import { refText } from "#properties/framework/object-ref.ts"
 import { equal } from "#model/objects/equality.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 /** A step with what happens around it. */
 interface Move {

@@ -2,6 +2,7 @@
 import type { ScriptObject } from "#model/events/steps.ts"
 import { builtInResourceOf, isDefinition } from "#model/kinds/catalogue.ts"
 import { equal } from "#model/objects/equality.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { needsOf } from "#properties/harness/manifests/application/needs.ts"
 import type { Application, Prepared } from "#properties/harness/manifests/application/prepare.ts"
 import { certManagerGroup, isStandIn } from "#properties/harness/manifests/application/stand-in-definitions.ts"
@@ -10,7 +11,6 @@ import { rootSlot } from "#properties/harness/controller/trials/sequences/fields
 import { definitionOf, schemaOfObject } from "#properties/harness/controller/trials/sequences/schemas.ts"
 import { completed } from "#properties/harness/controller/trials/sequences/values.ts"
 import type { Shipped } from "#properties/harness/controller/trials/shipped/controller-workload.ts"
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
 import { originOf } from "#properties/harness/manifests/render/manifest.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 
@@ -88,7 +88,7 @@ const imagePlaceholder = /\$[{(A-Z]|<.+>|^ko:\/\//
 
 const filledIn = (value: unknown, key = ""): unknown => {
   if (Array.isArray(value)) return value.map((item) => filledIn(item))
-  if (isMapping(value))
+  if (isRecord(value))
     return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, filledIn(item, name)]))
   return /(^i|I)mage$/.test(key) && typeof value === "string" && imagePlaceholder.test(value)
     ? "example.com/image:1.0"

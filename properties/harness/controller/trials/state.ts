@@ -3,11 +3,11 @@ import type { Line } from "#model/events.ts"
 import type { ApiObject, Objects } from "#model/kinds.ts"
 import { builtInKind, isCustom } from "#model/kinds/catalogue.ts"
 import { generateName_max } from "#model/limits/api-server.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { valuesAt } from "#properties/harness/manifests/application/objects.ts"
 import { leaderAnnotation } from "#properties/harness/external/server/owned-controller.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { type ObjectRef, refOfKey } from "#properties/framework/object-ref.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
 
 export interface Entry {
   /** "secrets default/db". Objects with generated names share one key, which ends with "*". */

@@ -5,7 +5,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 /** The abstracted values by path. The name of a list's item stands in the path as `[#NAME]`. */
 type Fields = Map<string, string>

@@ -1,4 +1,5 @@
 /** Compares two responses to one request: code, reason, causes (field and reason), and the object, list or Table. */
+import { isRecord } from "#model/objects/record.ts"
 import type { Json, Recorded } from "#properties/harness/dev/fidelity/recorded-requests.ts"
 import type { Names } from "#properties/harness/dev/fidelity/names.ts"
 
@@ -8,7 +9,6 @@ const timestampPattern = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/
 /** Both clocks start at the same instant, but a response may fall into the next second. */
 const timestampTolerance_ms = 1_000
 
-const isRecord = (value: unknown): value is Json => typeof value === "object" && value !== null && !Array.isArray(value)
 const abbreviate = (value: unknown): string => (JSON.stringify(value) ?? "nothing").slice(0, 160)
 
 const sameText = (real: string, simulated: string, names: Names): boolean => {

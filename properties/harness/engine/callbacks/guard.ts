@@ -2,6 +2,7 @@
 import { relative } from "node:path"
 import { fileURLToPath } from "node:url"
 import { inspect } from "node:util"
+import { isRecord } from "#model/objects/record.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { isViolation } from "#properties/framework/property/violation.ts"
 import { enterCallback, leaveCallback, registerCallback } from "#properties/harness/engine/processes/stuck-callback.ts"
@@ -86,8 +87,9 @@ const refuseWrongResult = (result: unknown, type: ResultType, name: string, owne
     throw new CallbackMistake(`${subject} returned a promise; a callback must be synchronous`)
   }
   const shown = inspect(result, { depth: 0, maxArrayLength: 0, maxStringLength: 40, breakLength: Infinity })
-  const isRecord = typeof result === "object" && result !== null && !Array.isArray(result)
-  throw new CallbackMistake(`${subject} returned ${isRecord ? "an object" : shown}; it must return ${type.expected}`)
+  throw new CallbackMistake(
+    `${subject} returned ${isRecord(result) ? "an object" : shown}; it must return ${type.expected}`
+  )
 }
 
 type Callback = (...parameters: ReadonlyArray<unknown>) => unknown

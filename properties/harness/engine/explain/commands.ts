@@ -4,8 +4,8 @@
  */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import type { ScriptObject, Step } from "#model/events/steps.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
 import { equal } from "#model/objects/equality.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { flowText } from "#properties/harness/engine/explain/flow-text.ts"
 import type { UserRequest } from "#properties/harness/engine/explain/user-requests.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"

@@ -1,7 +1,7 @@
 /** Names the objects of one run so that a scenario finds their counterparts in another. */
 import type { Line } from "#model/events.ts"
 import type { Step } from "#model/events/steps.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { isChange } from "#properties/framework/history.ts"
 
 /** A generated name differs in the scenario's run, so the step takes the first object with its prefix. */

@@ -1,8 +1,8 @@
 /** Explains the violation of a user's property by the fields that it read, and by the writes that set them. */
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
 import { equal } from "#model/objects/equality.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { refOf, refText } from "#properties/framework/object-ref.ts"

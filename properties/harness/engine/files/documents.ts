@@ -2,6 +2,7 @@
 import { type Document, isMap, isNode, isScalar, isSeq, type Scalar, type YAMLMap } from "yaml"
 import { toStandardYaml, YamlDialectError } from "#impl/http/yaml-dialect.ts"
 import { bigintOf, integerValue, isLargeInteger, parseExactJson } from "#model/objects/large-integers.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { inputLimits, isTooDeep, overLimit } from "#properties/harness/engine/files/limits.ts"
 import { describeYamlError, YamlTrees } from "#properties/harness/engine/files/yaml-tree.ts"
@@ -33,9 +34,6 @@ export const childOf = (parent: Located, ...path: Path): Located => ({
 
 export const badInputAt = ({ file, hint = "", lineAt }: Located, path: Path, message: string): BadInput =>
   new BadInput({ message: `${file}:${lineAt(path)}: ${message}${hint}` })
-
-export const isMapping = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
 
 /** Resolves an unquoted scalar as go-yaml v2 does (resolve.go): YAML 1.1 without base 60. Timestamps stay strings. */
 const resolvePlain = (text: string): unknown => {
@@ -148,7 +146,7 @@ class Source {
       const value = this.#convert(pair.value, depth)
       if (isMergeKey(pair.key)) {
         const merged: ReadonlyArray<unknown> = Array.isArray(value) ? value.toReversed() : [value]
-        if (merged.every(isMapping)) return merged.flatMap((one) => Object.entries(one))
+        if (merged.every(isRecord)) return merged.flatMap((one) => Object.entries(one))
         throw this.#invalid(offsetOf(pair.key), "a merge key takes a mapping or a list of mappings")
       }
       const key = this.#convert(pair.key, depth)

@@ -1,10 +1,10 @@
 /** Reads the files that Plimsoll itself wrote, of this release or an earlier one: traces and saved inputs. */
+import { isRecord } from "#model/objects/record.ts"
 import { decodeRunInput, type RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { BadInput, nameOf } from "#properties/harness/engine/files/bad-input.ts"
 import { isTooDeep, mayBeTooDeep, overLimit } from "#properties/harness/engine/files/limits.ts"
 import { checkRunSize } from "#properties/harness/engine/files/run-limits.ts"
 import { fileKindOf, wrongFileKindError } from "#properties/harness/engine/files/file-kind.ts"
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
 import { checkPods } from "#properties/harness/engine/objects/pod-limit.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 import { headerOfRequestLog } from "#properties/harness/engine/mode/request-log.ts"
@@ -75,7 +75,7 @@ export const runInputOf = (input: unknown, file: string): RunInput => {
   }
   checkRunSize(input, name)
   const decoded = decodedInput(input, name)
-  const objects = (decoded.script?.objects ?? []).filter((object) => isMapping(object?.metadata))
+  const objects = (decoded.script?.objects ?? []).filter((object) => isRecord(object?.metadata))
   checkPods(objects.map((object) => ({ object, file: name, lineOf: () => 1 })), decoded.topology.workers.length)
   return decoded
 }

@@ -1,6 +1,6 @@
 /** Computes a JSON merge patch (RFC 7386). */
-import { isRecord } from "#model/objects/custom-schema.ts"
 import { equal } from "#model/objects/equality.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 /** The smallest patch that turns `before` into `after`. */
 export const mergeDiff = (before: unknown, after: unknown): unknown => {

@@ -5,7 +5,7 @@
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import { type Field, type Struct, structOf } from "#model/objects/fields/tree.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { resolved } from "#model/objects/zero-values.ts"
 import {
   createdBy,

@@ -3,7 +3,7 @@
  * by name that belongs to one UID, or it needs something that only its predecessor knew. All numbers are ASSUMED.
  */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import type { Random } from "#properties/harness/engine/generators/directed/random.ts"
 import { createdBy } from "#properties/harness/engine/generators/sessions/created-objects.ts"
 import { after, remove, type Steps } from "#properties/harness/engine/generators/sessions/steps.ts"

@@ -1,6 +1,6 @@
 /** Joins two cases into one. An object that both create gets the features of both. */
 import type { SessionStep } from "#model/events/operations/sessions.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import type { Case } from "#properties/harness/cases/case.ts"
 import { changeOf_ms } from "#properties/harness/cases/setting.ts"
 import { createdBy, creating, isAcceptedFor } from "#properties/harness/engine/generators/sessions/created-objects.ts"

@@ -4,7 +4,7 @@
  */
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import {
   isDeviation,
   isRejectedByChance,

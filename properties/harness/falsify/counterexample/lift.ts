@@ -3,9 +3,9 @@
  * scenario has another cluster and other programs. So the caller must play it to see whether the violation recurs.
  */
 import type { Line } from "#model/events.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
 import type { Container } from "#model/objects/pod.ts"
 import { type Program, programOf } from "#model/objects/programs.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { withPrefix } from "#properties/harness/engine/explain/generated-names.ts"
 import { userRequestsIn } from "#properties/harness/engine/explain/user-requests.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"

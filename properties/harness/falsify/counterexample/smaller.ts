@@ -2,7 +2,7 @@
 import { mergePatch } from "#impl/api-server/merge-patch.ts"
 import { duration_ms } from "#model/events/expectation.ts"
 import { builtInResourceOf } from "#model/kinds/catalogue.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { isAcceptedFor, withoutOnePart } from "#properties/harness/engine/generators/sessions/created-objects.ts"
 import { create } from "#properties/harness/engine/generators/sessions/steps.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"

@@ -2,7 +2,7 @@
  * Gives one amount of a recipe another value: a count, a quantity or a duration. The tables have only usual values, and
  * many properties fail only beyond a bound.
  */
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import type { Random } from "#properties/harness/engine/generators/directed/random.ts"
 import type { Interests } from "#properties/harness/falsify/scenarios/interests.ts"
 import type { Recipe } from "#properties/harness/falsify/scenarios/recipe.ts"

@@ -1,7 +1,7 @@
 /** Gives a field that a property reads another value. The fields and their values come from the table of fields. */
 import { type Field, type Struct, structOf } from "#model/objects/fields/tree.ts"
 import { builtInKind, builtInResourceOf } from "#model/kinds/catalogue.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { resolved } from "#model/objects/zero-values.ts"
 import type { Random } from "#properties/harness/engine/generators/directed/random.ts"
 import { withValue } from "#properties/harness/engine/suite/extremes.ts"

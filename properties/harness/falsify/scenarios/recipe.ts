@@ -1,7 +1,7 @@
 /** A recipe is a scenario in the form in which it is varied: a workload, its features, and what then happens. */
 import { builtInResourceOf, isNamespaced } from "#model/kinds/catalogue.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
 import { equal } from "#model/objects/equality.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { mergeDiff } from "#properties/harness/engine/objects/merge-diff.ts"
 import type { Steps } from "#properties/harness/falsify/scenarios/actions.ts"
 import {

@@ -2,6 +2,7 @@
  * Derives the timeouts and thresholds that charts and properties use from a cluster's non-default flags. The flags come
  * from the header of a recording, or from `--flag kube-controller-manager.node-monitor-grace-period=12s`.
  */
+import { isRecord } from "#model/objects/record.ts"
 import { BadInputFile } from "#properties/harness/judge/read/observations.ts"
 import { type Limits, limits as defaults } from "#properties/framework/history/limits.ts"
 
@@ -33,7 +34,7 @@ function durationOf(text: string): number {
 
 /** Splits flags into names and values. Accepts "--a=1 --b=2", ["--a=1", "--b=2"] or { a: 1, b: 2 }. */
 const pairsOf = (flags: unknown): ReadonlyArray<readonly [flag: string, value: string]> => {
-  if (typeof flags === "object" && flags !== null && !Array.isArray(flags)) {
+  if (isRecord(flags)) {
     return Object.entries(flags).map(([flag, value]) => [flag.replace(/^--/, ""), String(value)])
   }
   const words = Array.isArray(flags) ? flags.map(String) : String(flags).split(/\s+/)

@@ -1,10 +1,8 @@
 /** Typed access to a mapping in a kubeconfig. An error names the field and never its value, which may be a secret. */
 import { readFileSync } from "node:fs"
 import { dirname, resolve } from "node:path"
+import { isRecord } from "#model/objects/record.ts"
 import { describeError, CannotRecord } from "#properties/harness/judge/record/errors.ts"
-
-const isMapping = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
 
 /** As in Go, a field that is absent, null or empty has its zero value. */
 export class Fields {
@@ -18,7 +16,7 @@ export class Fields {
     this.file = file
     this.path = path
     const values = value ?? {}
-    if (!isMapping(values)) throw this.error("", "expected a mapping")
+    if (!isRecord(values)) throw this.error("", "expected a mapping")
     this.values = values
   }
 

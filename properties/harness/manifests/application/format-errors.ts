@@ -1,7 +1,7 @@
 /** Finds the text that Go's printf writes for a value that is absent or has another type, such as "%!s(<nil>)". */
 import type { Warning } from "#model/events/steps.ts"
 import { isDefinition } from "#model/kinds/catalogue.ts"
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
+import { isRecord } from "#model/objects/record.ts"
 import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 
@@ -14,7 +14,7 @@ function* stringsIn(value: unknown, field: string): Generator<readonly [field: s
   if (typeof value === "string") yield [field, value]
   else if (Array.isArray(value)) {
     for (const [index, item] of value.entries()) yield* stringsIn(item, `${field}[${index}]`)
-  } else if (isMapping(value)) {
+  } else if (isRecord(value)) {
     for (const [key, child] of Object.entries(value)) yield* stringsIn(child, field === "" ? key : `${field}.${key}`)
   }
 }

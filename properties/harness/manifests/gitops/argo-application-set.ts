@@ -1,6 +1,7 @@
 /** Generates the Applications of an ApplicationSet. Source: Argo CD, applicationset/controllers/template/. */
 import { mergePatch } from "#impl/api-server/merge-patch.ts"
-import { isMapping, parseDocuments } from "#properties/harness/engine/files/documents.ts"
+import { isRecord } from "#model/objects/record.ts"
+import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import { kindOfGenerator, setsOf } from "#properties/harness/manifests/gitops/argo-generators.ts"
@@ -11,7 +12,7 @@ import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
 /** An empty field of a generator's template does not replace that of the ApplicationSet. */
 const withoutEmpty = (value: object): object => {
   const entries = Object.entries(value).filter(([, child]) => child && !(Array.isArray(child) && child.length === 0))
-  return Object.fromEntries(entries.map(([key, child]) => [key, isMapping(child) ? withoutEmpty(child) : child]))
+  return Object.fromEntries(entries.map(([key, child]) => [key, isRecord(child) ? withoutEmpty(child) : child]))
 }
 
 const applicationFor = (template: object, parameters: ParameterSet, set: ManifestObject): ManifestObject => {

@@ -3,9 +3,10 @@ import { existsSync } from "node:fs"
 import { basename, isAbsolute, join } from "node:path"
 import { globSync } from "tinyglobby"
 import { mergePatch } from "#impl/api-server/merge-patch.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { readDocuments } from "#properties/harness/engine/files/decode.ts"
-import { isMapping, parseDocuments } from "#properties/harness/engine/files/documents.ts"
+import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { annotationsOf } from "#properties/harness/engine/objects/marks.ts"
@@ -166,7 +167,7 @@ const isEmpty = (value: unknown): boolean =>
 /** A source with the options of a tool is rendered by that tool. Source: GetAppSourceType, NormalizeSource. */
 const toolFor = (source: unknown, directory: string): string => {
   const [named, second] = ["plugin", "helm", "kustomize", "directory"].filter((key) =>
-    key === "plugin" ? isMapping(fieldOf(source, key)) : !isEmpty(fieldOf(source, key))
+    key === "plugin" ? isRecord(fieldOf(source, key)) : !isEmpty(fieldOf(source, key))
   )
   if (second !== undefined) throw new BadInput({ message: `Argo CD fails on both ${named} and ${second}; remove one` })
   if (named !== undefined) return named

@@ -1,5 +1,5 @@
 /** Turns an Application's sync policy into the settings of each of its objects. Source: Argo CD, controller/sync.go. */
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import type { ToolSettings } from "#properties/harness/engine/objects/marks.ts"
@@ -56,7 +56,7 @@ const methodIn = (options: ReadonlyArray<string>): ToolSettings["method"] => {
 export const synced = (manifests: Manifests, application: ManifestObject, context: Context): Manifests => {
   const options = syncOptionsOf(application)
   const automated = fieldOf(application, "spec.syncPolicy.automated")
-  const isAutomated = isMapping(automated) && automated["enabled"] !== false
+  const isAutomated = isRecord(automated) && automated["enabled"] !== false
   const forbids = (name: string): boolean => options.includes(`${name}=false`) || options.includes(`${name}=confirm`)
   const hasFinalizer = listAt(application, "metadata.finalizers").some((name) =>
     String(name).startsWith("resources-finalizer.argocd.argoproj.io")
@@ -81,7 +81,7 @@ export const managedNamespace = (declaration: Manifest, manifests: Manifests): M
   const name = textAt(declaration.object, "spec.destination.namespace")
   const metadata = fieldOf(declaration.object, "spec.syncPolicy.managedNamespaceMetadata")
   const isCreated = syncOptionsOf(declaration.object).includes("CreateNamespace=true")
-  if (name === undefined || !isMapping(metadata) || !isCreated) return []
+  if (name === undefined || !isRecord(metadata) || !isCreated) return []
   if (manifests.some(({ object }) => object.kind === "Namespace" && object.metadata.name === name)) return []
   return [{ ...declaration, object: { apiVersion: "v1", kind: "Namespace", metadata: { ...metadata, name } } }]
 }

@@ -5,8 +5,9 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { ownValue } from "#model/objects/own.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { isMapping, parseDocuments } from "#properties/harness/engine/files/documents.ts"
+import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { listAt } from "#properties/harness/manifests/gitops/release.ts"
 import { outputOf, withScratch } from "#properties/harness/manifests/render/renderer.ts"
@@ -24,7 +25,7 @@ export const flattened = (value: unknown, name = ""): Readonly<Record<string, st
 const withTexts = (value: unknown, change: (text: string) => string): unknown => {
   if (Array.isArray(value)) return value.map((item) => withTexts(item, change))
   if (typeof value === "string") return change(value)
-  if (!isMapping(value)) return value
+  if (!isRecord(value)) return value
   return Object.fromEntries(Object.entries(value).map(([key, child]) => [change(key), withTexts(child, change)]))
 }
 

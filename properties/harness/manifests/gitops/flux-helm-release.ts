@@ -5,10 +5,11 @@
 import { createHash } from "node:crypto"
 import { existsSync, readdirSync } from "node:fs"
 import { join } from "node:path"
+import { isRecord } from "#model/objects/record.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { isMapping, parseDocuments } from "#properties/harness/engine/files/documents.ts"
+import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
 import { type Operation, settingsOf, type ToolSettings } from "#properties/harness/engine/objects/marks.ts"
 import { type ChartRelease, renderLocalChart, renderRemoteChart } from "#properties/harness/manifests/gitops/chart.ts"
 import {
@@ -47,7 +48,7 @@ const releaseNameOf = ({ object }: Manifest): string => {
 
 const valuesIn = (text: string, name: string): object => {
   const value = parseDocuments(text, name, "kubectl")[0]?.value ?? {}
-  if (isMapping(value)) return withSopsStandIns(value) as object
+  if (isRecord(value)) return withSopsStandIns(value) as object
   throw new BadInput({ message: `the values in ${name} are encrypted, or no mapping; supply them with another -f` })
 }
 

@@ -5,9 +5,9 @@
 import { existsSync, readdirSync, statSync } from "node:fs"
 import { join, relative } from "node:path"
 import { RE2JS } from "re2js"
+import { isRecord } from "#model/objects/record.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { readDocuments } from "#properties/harness/engine/files/decode.ts"
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import type { ToolSettings } from "#properties/harness/engine/objects/marks.ts"
@@ -144,7 +144,7 @@ const render = (declaration: Manifest, context: Context): Manifests => {
   const { spec } = declaration.object
   const source = localPath(fieldOf(spec, "sourceRef"), textAt(spec, "path") ?? ".", declaration, context)
   const manifests = builtAt(source, spec, context)
-  const encrypted = manifests.find(({ object }) => object.kind === "Secret" && isMapping(object["sops"]))
+  const encrypted = manifests.find(({ object }) => object.kind === "Secret" && isRecord(object["sops"]))
   if (encrypted !== undefined && textAt(spec, "decryption.provider") === undefined) {
     context.refuse(`Flux refuses ${subjectOf(encrypted.object)}, which SOPS encrypted; set spec.decryption`)
   }

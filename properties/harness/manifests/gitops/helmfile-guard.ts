@@ -5,7 +5,8 @@
 import { statSync } from "node:fs"
 import { dirname } from "node:path"
 import { globSync } from "tinyglobby"
-import { isMapping, parseDocuments } from "#properties/harness/engine/files/documents.ts"
+import { isRecord } from "#model/objects/record.ts"
+import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 import { listAt, textAt } from "#properties/harness/manifests/gitops/release.ts"
 
@@ -24,7 +25,7 @@ export const secretReader = (path: string): string | undefined =>
 
 const commandKeyIn = (value: unknown): string | undefined => {
   if (Array.isArray(value)) return value.map(commandKeyIn).find(Boolean)
-  if (!isMapping(value)) return undefined
+  if (!isRecord(value)) return undefined
   const keys = Object.keys(value).filter((key) => !valueKeys.includes(key))
   return keys.find((key) => commandKeys.includes(key)) ?? keys.map((key) => commandKeyIn(value[key])).find(Boolean)
 }

@@ -1,6 +1,6 @@
 /** A release is what one Kustomization, HelmRelease, Application or entry of a helmfile deploys. */
 import { ownValue } from "#model/objects/own.ts"
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { type ToolSettings, withSettings } from "#properties/harness/engine/objects/marks.ts"
 import type { Copies } from "#properties/harness/manifests/gitops/copies.ts"
 import type { Allowed } from "#properties/harness/manifests/render/allowed.ts"
@@ -97,7 +97,7 @@ export const listAt = (value: unknown, path: string): ReadonlyArray<unknown> =>
 export const merged = (first: object, second: object): object => {
   const entries = Object.entries(second).map(([key, value]) => {
     const earlier = ownValue(first as Record<string, unknown>, key)
-    return [key, isMapping(earlier) && isMapping(value) ? merged(earlier, value) : value]
+    return [key, isRecord(earlier) && isRecord(value) ? merged(earlier, value) : value]
   })
   return { ...first, ...Object.fromEntries(entries) }
 }

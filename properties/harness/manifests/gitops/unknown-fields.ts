@@ -1,6 +1,6 @@
 /** Refuses the fields and annotations that fields.ts does not list, and notes those that are only assumed. */
+import { isRecord } from "#model/objects/record.ts"
 import { nearestHint } from "#properties/framework/nearest-name.ts"
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import { annotationsOf, type ToolName, wordsOf } from "#properties/harness/engine/objects/marks.ts"
 import { syncOptionsKey } from "#properties/harness/engine/objects/tools.ts"
@@ -63,7 +63,7 @@ export const checkFields = (spec: unknown, fields: KnownFields, lead: string, re
   const paths = [...entries.keys()]
   const visit = (value: unknown, prefix: string): void => {
     if (Array.isArray(value)) return value.forEach((item) => visit(item, prefix))
-    if (!isMapping(value)) return
+    if (!isRecord(value)) return
     for (const [key, child] of Object.entries(value)) {
       const path = prefix + key
       const entry = entries.get(path)

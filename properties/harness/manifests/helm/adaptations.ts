@@ -2,10 +2,10 @@
 import { isDeepStrictEqual } from "node:util"
 import type { ScriptObject } from "#model/events/steps.ts"
 import { isDefinition, locate } from "#model/kinds/catalogue.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import type { Prepared } from "#properties/harness/manifests/application/prepare.ts"
 import { standInDefinition } from "#properties/harness/manifests/application/stand-in-definitions.ts"
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
 import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 
@@ -22,7 +22,7 @@ export interface Adaptations {
 
 /** The merge patch that turns one value into the other. */
 const difference = (from: unknown, to: unknown): unknown => {
-  if (!isMapping(from) || !isMapping(to)) return to ?? null
+  if (!isRecord(from) || !isRecord(to)) return to ?? null
   const keys = Object.keys({ ...from, ...to }).filter((key) => !isDeepStrictEqual(from[key], to[key]))
   return Object.fromEntries(keys.map((key) => [key, difference(from[key], to[key])]))
 }

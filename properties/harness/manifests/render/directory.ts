@@ -2,8 +2,9 @@
 import { basename, dirname, relative, resolve, sep } from "node:path"
 import { isDeepStrictEqual } from "node:util"
 import { locate } from "#model/kinds/catalogue.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { isMapping, type Located } from "#properties/harness/engine/files/documents.ts"
+import type { Located } from "#properties/harness/engine/files/documents.ts"
 import { findFiles, isBelow } from "#properties/harness/engine/files/paths.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 import { isChart } from "#properties/harness/manifests/render/helm.ts"
@@ -33,7 +34,7 @@ export const contentsOf = (directory: string): ReadonlyArray<string> => {
 
 /** True also for a manifest that lacks a required field, so that the mistake is reported. */
 const isMeantAsManifest = ({ value }: Located): boolean => {
-  if (!isMapping(value)) return false
+  if (!isRecord(value)) return false
   const { apiVersion, kind } = value
   if (/^skaffold\/|^kustomize\.config\.k8s\.io\//.test(String(apiVersion))) return false
   if (locate(String(apiVersion), String(kind)) !== undefined) return true
@@ -42,7 +43,7 @@ const isMeantAsManifest = ({ value }: Located): boolean => {
 
 export class EncryptedFile extends BadInput {}
 
-const isEncrypted = ({ value }: Located): boolean => isMapping(value) && String(value["kind"]).startsWith("ENC[")
+const isEncrypted = ({ value }: Located): boolean => isRecord(value) && String(value["kind"]).startsWith("ENC[")
 
 /** Returns undefined if the file is not meant to hold manifests. Throws BadInput. */
 export const manifestsIfAny = (path: string): ReadonlyArray<Manifest> | undefined => {

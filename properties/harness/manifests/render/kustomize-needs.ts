@@ -1,7 +1,8 @@
 /** Finds what building a kustomization does besides reading files: downloads, Helm, and the repository's programs. */
 import { existsSync, realpathSync, statSync } from "node:fs"
 import { join, resolve } from "node:path"
-import { isMapping, parseDocuments } from "#properties/harness/engine/files/documents.ts"
+import { isRecord } from "#model/objects/record.ts"
+import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 
 export const kustomizationNames: ReadonlyArray<string> = ["kustomization.yaml", "kustomization.yml", "Kustomization"]
@@ -34,7 +35,7 @@ const fileKeys = /^(?:crds|configurations|patchesStrategicMerge|path|files|envs?
 /** The strings under the keys that name files, at any depth. */
 const filesIn = (value: unknown, key = ""): ReadonlyArray<string> => {
   if (Array.isArray(value)) return value.flatMap((item) => filesIn(item, key))
-  if (!isMapping(value)) return fileKeys.test(key) && typeof value === "string" ? [value.replace(/^[\w.-]+=/, "")] : []
+  if (!isRecord(value)) return fileKeys.test(key) && typeof value === "string" ? [value.replace(/^[\w.-]+=/, "")] : []
   return Object.entries(value).flatMap(([name, child]) => (name === "valuesInline" ? [] : filesIn(child, name)))
 }
 

@@ -1,5 +1,6 @@
 /** Turns a parsed document into manifests: objects that know their file and the line of each field. */
-import { badInputAt, childOf, isMapping, type Located, type Path } from "#properties/harness/engine/files/documents.ts"
+import { isRecord } from "#model/objects/record.ts"
+import { badInputAt, childOf, type Located, type Path } from "#properties/harness/engine/files/documents.ts"
 import { asApplied, isRecreatedFrom, type ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import { isHook } from "#properties/harness/engine/objects/tools.ts"
 import { withoutSops } from "#properties/harness/manifests/render/sops.ts"
@@ -36,7 +37,7 @@ const pathIn = (value: unknown, fieldPath: string): Path => {
   const bracket = /^\[([^\]]*)\]/.exec(rest)
   const key =
     bracket?.[1] ??
-    Object.keys(isMapping(value) ? value : {})
+    Object.keys(isRecord(value) ? value : {})
       .filter((one) => one !== "" && rest.startsWith(one) && /^(?:$|[.[])/.test(rest.slice(one.length)))
       .sort((a, b) => b.length - a.length)[0]
   if (key === undefined || typeof value !== "object" || value === null) return []
@@ -67,7 +68,7 @@ const requireString = (at: Located, what: string, ...path: Path): void => {
 /** The objects of a document: itself, or the items of a list. The items of a RoleList may leave out their kind. */
 export const objectsIn = (at: Located): ReadonlyArray<Manifest> => {
   const { value, file, lineAt } = at
-  if (!isMapping(value)) {
+  if (!isRecord(value)) {
     // Stray text may be a part of a Secret, so the message does not quote it.
     const found = Array.isArray(value) ? "a list; separate objects with ---" : "a scalar"
     throw badInputAt(at, [], `expected a Kubernetes object, found ${found}`)
@@ -86,14 +87,14 @@ export const objectsIn = (at: Located): ReadonlyArray<Manifest> => {
     if (!Array.isArray(items ?? [])) throw badInputAt(at, ["items"], "items must be a list")
     const shared = kind === "List" ? {} : { apiVersion, kind: String(kind).slice(0, -"List".length) }
     return ((items as ReadonlyArray<unknown> | null) ?? []).flatMap((item, index) =>
-      objectsIn({ ...childOf(at, "items", index), value: isMapping(item) ? { ...shared, ...item } : item })
+      objectsIn({ ...childOf(at, "items", index), value: isRecord(item) ? { ...shared, ...item } : item })
     )
   }
   if (String(apiVersion).startsWith("kustomize.config.k8s.io/")) {
     throw badInputAt(at, [], "this is a kustomization, not a manifest; give its directory with -k")
   }
   requireString(at, `the ${kind}`, "apiVersion")
-  if (isMapping(metadata) && metadata["name"] === undefined && metadata["generateName"] !== undefined) {
+  if (isRecord(metadata) && metadata["name"] === undefined && metadata["generateName"] !== undefined) {
     // Each run of such a hook replaces the previous one, so one name suffices.
     const named = { ...metadata, name: `${String(metadata["generateName"]).slice(0, generatedPrefix_max)}hook` }
     if (isHook({ metadata: named })) return objectsIn({ ...at, value: { ...value, metadata: named } })
@@ -116,7 +117,7 @@ export const objectsIn = (at: Located): ReadonlyArray<Manifest> => {
 
 /** Such a Node is a part of the cluster, and no manifest. */
 export const describesNode = ({ kind, status }: ManifestObject): boolean =>
-  kind === "Node" && isMapping(status) && isMapping(status["allocatable"])
+  kind === "Node" && isRecord(status) && isRecord(status["allocatable"])
 
 /** Undoes `kubectl get`: drops the objects that controllers create, and the fields that a cluster sets. */
 export const forApply = (manifests: ReadonlyArray<Manifest>): ReadonlyArray<Manifest> => {

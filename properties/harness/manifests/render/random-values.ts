@@ -3,7 +3,7 @@
  * and with them the run of a seed. Two renderings show which words are random, and those get numbered stand-ins.
  */
 import { isDefinition } from "#model/kinds/catalogue.ts"
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
+import { isRecord } from "#model/objects/record.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 
 /** The words and separators of a string. A random word is undefined. */
@@ -20,7 +20,7 @@ const keyIn = (parent: Readonly<Record<string, unknown>>, key: string): string =
 const textsIn = (value: unknown, key = ""): ReadonlyArray<{ readonly key: string; readonly text: string }> => {
   if (typeof value === "string") return [{ key, text: value }]
   if (Array.isArray(value)) return value.flatMap((item) => textsIn(item, key))
-  return isMapping(value) ? Object.entries(value).flatMap(([name, child]) => textsIn(child, keyIn(value, name))) : []
+  return isRecord(value) ? Object.entries(value).flatMap(([name, child]) => textsIn(child, keyIn(value, name))) : []
 }
 
 const matches = (pattern: Pattern, words: ReadonlyArray<string>): boolean =>
@@ -57,7 +57,7 @@ export class RandomValues {
     if (this.#patterns.size === 0) return value
     if (typeof value === "string") return this.#inText(value, key) as T
     if (Array.isArray(value)) return value.map((item) => this.replaced(item, key)) as T
-    if (!isMapping(value)) return value
+    if (!isRecord(value)) return value
     const entries = Object.entries(value).map(([name, child]) => [name, this.replaced(child, keyIn(value, name))])
     return Object.fromEntries(entries)
   }

@@ -1,5 +1,5 @@
 /** Gives the values that SOPS encrypted a stand-in. Nothing is decrypted. */
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
+import { isRecord } from "#model/objects/record.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 
 export const sopsStandIn = "sops-stand-in"
@@ -17,7 +17,7 @@ const standInFor = (type: string | undefined, key: string, parent: string, kind:
 /** `kind` is that of the object, and `key` and `parent` the last two keys that lead to the value. */
 export const withSopsStandIns = (value: unknown, kind = "", key = "", parent = ""): unknown => {
   if (Array.isArray(value)) return value.map((item) => withSopsStandIns(item, kind, key, parent))
-  if (isMapping(value)) {
+  if (isRecord(value)) {
     const entries = Object.entries(value).filter(([name]) => key !== "" || name !== "sops")
     return Object.fromEntries(entries.map(([name, child]) => [name, withSopsStandIns(child, kind, name, key)]))
   }
@@ -26,4 +26,4 @@ export const withSopsStandIns = (value: unknown, kind = "", key = "", parent = "
 }
 
 export const withoutSops = (object: ManifestObject): ManifestObject =>
-  isMapping(object["sops"]) ? (withSopsStandIns(object, object.kind) as ManifestObject) : object
+  isRecord(object["sops"]) ? (withSopsStandIns(object, object.kind) as ManifestObject) : object

@@ -12,7 +12,7 @@ import type { Report } from "#properties/harness/engine/report/report.ts"
 import { withStandIns } from "#properties/harness/manifests/application/secrets.ts"
 import { scenarioDocument } from "#properties/harness/manifests/scenario.ts"
 import { compareReleases, defaultRelease } from "#model/kinds/releases.ts"
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { simulatedCaveat, versionInFlag } from "#properties/harness/engine/mode/kubernetes-flag.ts"
 import { loadChoice } from "#properties/harness/engine/mode/user-properties.ts"
 import { withAddedClaims } from "#properties/harness/manifests/run-scenario/added-claims.ts"
@@ -32,7 +32,7 @@ export const runScenario = async (flags: ScenarioFlags, context: ModeContext): P
   const { isVerbose, out, progress } = context
   if (flags.selfCheck && !flags.onKubernetes) throw new BadInput({ message: "--self-check needs --on-kubernetes" })
   const document = scenarioDocument(flags.file!)
-  const stated = isMapping(document.value)
+  const stated = isRecord(document.value)
     ? { ...document, value: { ...document.value, ...fieldsIn(flags) } }
     : document
   const loaded = await loadScenario(stated, dirname(flags.file!), flags)

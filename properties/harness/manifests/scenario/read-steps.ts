@@ -4,6 +4,7 @@ import { Schema } from "effect"
 import { duration_ms, type Selection } from "#model/events/expectation.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { ScriptObject, Step, StepOf, Target } from "#model/events/steps.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { compileCel } from "#properties/framework/expectations/cel.ts"
 import { unknownField } from "#properties/framework/expectations/field-paths.ts"
 import { builtInKinds, definedKinds, kindsNamed } from "#properties/framework/expectations/kinds.ts"
@@ -13,7 +14,7 @@ import { loadStep } from "#properties/harness/manifests/scenario/load-step.ts"
 import { validFaults } from "#properties/harness/engine/generators/fault-constraints.ts"
 import { processesOf } from "#properties/harness/engine/generators/run-input.ts"
 import { decodeAt } from "#properties/harness/engine/files/decode.ts"
-import { badInputAt, childOf, isMapping, type Located } from "#properties/harness/engine/files/documents.ts"
+import { badInputAt, childOf, type Located } from "#properties/harness/engine/files/documents.ts"
 import { rerunOf } from "#properties/harness/manifests/application/placement.ts"
 import { checkResource, kindAt, manifestAt, oneOf, type Scope, targetAt } from
   "#properties/harness/manifests/scenario/names.ts"
@@ -29,7 +30,7 @@ const decodeNamed = (name: string, schema: Schema.Codec<unknown>, at: Located): 
     { ...at, value: { [name]: at.value }, lineAt: (path) => at.lineAt(path.slice(1)) })[name]
 
 export const decodeStep = (step: Located): Written => {
-  const keys = isMapping(step.value) ? Object.keys(step.value) : typeof step.value === "string" ? [step.value] : []
+  const keys = isRecord(step.value) ? Object.keys(step.value) : typeof step.value === "string" ? [step.value] : []
   if (typeof step.value === "string" && step.value.startsWith("kubectl ")) {
     throw badInputAt(step, [], "a command needs a colon after kubectl, as in `- kubectl: get pods`")
   }
@@ -38,7 +39,7 @@ export const decodeStep = (step: Located): Written => {
       + (keys.join(", ") || JSON.stringify(step.value)))
   }
   const name = oneOf(step, "step", keys[0]!, [...Object.keys(forms), "inject"], true) as Written["name"]
-  const given = { ...childOf(step, name), value: isMapping(step.value) ? step.value[name] ?? {} : {} }
+  const given = { ...childOf(step, name), value: isRecord(step.value) ? step.value[name] ?? {} : {} }
   if (name === "inject") {
     const type = childOf(given, "type")
     if (type.value === undefined) throw badInputAt(given, [], "inject.type is required")
@@ -49,7 +50,7 @@ export const decodeStep = (step: Located): Written => {
   if (Object.keys(fields.fields).length === 0 && JSON.stringify(given.value) !== "{}") {
     throw badInputAt(given, [], `${name} takes no value; write \`- ${name}\``)
   }
-  const isShort = short !== undefined && (!isMapping(given.value) || (name === "apply" && "kind" in given.value))
+  const isShort = short !== undefined && (!isRecord(given.value) || (name === "apply" && "kind" in given.value))
   if (isShort) decodeNamed(name, (fields.fields as Record<string, Schema.Codec<unknown>>)[short]!, given)
   const at: Located = !isShort ? given
     : { ...given, value: { [short]: given.value }, lineAt: (path) => given.lineAt(path.slice(1)) }

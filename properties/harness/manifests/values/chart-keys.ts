@@ -3,6 +3,7 @@ import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { isDeepStrictEqual } from "node:util"
 import { globSync } from "tinyglobby"
+import { isRecord } from "#model/objects/record.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { commentedExamples, type Example } from "#properties/harness/manifests/values/commented-examples.ts"
 import { derivedValues } from "#properties/harness/manifests/values/derived-values.ts"
@@ -22,7 +23,7 @@ import type { Use } from "#properties/harness/manifests/values/template-uses.ts"
 import { reads, Templates } from "#properties/harness/manifests/values/templates.ts"
 import { ValuesSchema } from "#properties/harness/manifests/values/values-schema.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { isMapping, type Located, parseDocuments } from "#properties/harness/engine/files/documents.ts"
+import { type Located, parseDocuments } from "#properties/harness/engine/files/documents.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
 import { listAt, textAt } from "#properties/harness/manifests/gitops/release.ts"
 
@@ -79,7 +80,7 @@ const isNamed = (path: KeyPath, templates: Templates): boolean =>
 
 /** The paths to vary. A mapping that a template copies is varied as a whole: its fields are Kubernetes' concern. */
 const pathsOf = (value: unknown, path: KeyPath, templates: Templates): ReadonlyArray<KeyPath> => {
-  if (!isMapping(value) || isEmpty(value)) return path.length === 0 ? [] : [path]
+  if (!isRecord(value) || isEmpty(value)) return path.length === 0 ? [] : [path]
   const children = Object.keys(value).flatMap((key) => pathsOf(value[key], [...path, key], templates))
   const isCopied = path.length > 0 && (/securityContext$|resources$/i.test(path.at(-1)!) || templates.isCopied(path))
   if (!isCopied) return children
@@ -91,7 +92,7 @@ const instancesOf = (pattern: KeyPath, defaults: unknown): ReadonlyArray<KeyPath
   const index = pattern.indexOf(anyItem)
   if (index < 0) return [pattern]
   const entries = valueAt(defaults, pattern.slice(0, index))
-  const names = isMapping(entries) ? Object.keys(entries).filter((name) => isMapping(entries[name])) : []
+  const names = isRecord(entries) ? Object.keys(entries).filter((name) => isRecord(entries[name])) : []
   const first = names.filter((name) => name !== anyItem).slice(0, loopEntries_max)
   return first.flatMap((name) => instancesOf(pattern.with(index, name), defaults))
 }
@@ -100,7 +101,7 @@ const instancesOf = (pattern: KeyPath, defaults: unknown): ReadonlyArray<KeyPath
 const undeclaredPaths = (defaults: unknown, templates: Templates): ReadonlyArray<KeyPath> => {
   const all = templates.uses.flatMap(({ path }) => instancesOf(path, defaults))
   const hasOnlyMappingsAbove = (path: KeyPath): boolean =>
-    path.every((_, length) => isMapping(valueAt(defaults, path.slice(0, length)) ?? {}))
+    path.every((_, length) => isRecord(valueAt(defaults, path.slice(0, length)) ?? {}))
   // A template may ask whether the user's labels have a key. That tells nothing about its value.
   const isTestedEntry = (path: KeyPath): boolean =>
     path.at(-1) !== "enabled" &&

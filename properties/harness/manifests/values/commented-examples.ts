@@ -1,7 +1,8 @@
 /** Finds the examples that a chart's values.yaml has in its comments. */
+import { isRecord } from "#model/objects/record.ts"
 import { type KeyPath, isEmpty, valueAt } from "#properties/harness/manifests/values/setting.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { isMapping, parseDocuments } from "#properties/harness/engine/files/documents.ts"
+import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
 
 export interface Example {
   readonly path: KeyPath
@@ -90,7 +91,7 @@ export const commentedExamples = (
     const items: Array<unknown> = []
     const fields: Record<string, unknown> = {}
     for (const entry of entriesOf(lines)) {
-      const [key = "", value] = isMapping(entry) ? Object.entries(entry)[0]! : []
+      const [key = "", value] = isRecord(entry) ? Object.entries(entry)[0]! : []
       const path = key === before.at(-1) ? before : [...parent, key]
       const isContent = isEmpty(valueAt(defaults, parent)) && parent.length > 0
       if (Array.isArray(entry)) items.push(...entry)
@@ -103,7 +104,7 @@ export const commentedExamples = (
     const isDoubtful = column === open.at(-1)?.column && (followsBlankLine || !/^ *(?:- |\S+:(?: |$))/.test(lines[0]!))
     if (isAboutBefore && items.length > 0 && (Array.isArray(held) || held === null))
       examples.push({ path: before, value: items, isDoubtful })
-    if (isAboutBefore && !isEmpty(fields) && (isMapping(held) || held === null))
+    if (isAboutBefore && !isEmpty(fields) && (isRecord(held) || held === null))
       examples.push({ path: before, value: fields, isDoubtful })
     return examples.filter(({ value }) => !isEmpty(value))
   })

@@ -1,10 +1,10 @@
 /** Values for a key from the way in which the templates use it, and from the form of its default. */
+import { isRecord } from "#model/objects/record.ts"
 import { isEmpty, type KeyPath, type Setting } from "#properties/harness/manifests/values/setting.ts"
 import { anyItem } from "#properties/harness/manifests/values/template-expressions.ts"
 import type { Use } from "#properties/harness/manifests/values/template-uses.ts"
 import type { Templates } from "#properties/harness/manifests/values/templates.ts"
 import { typicalValues, wordFor } from "#properties/harness/manifests/values/typical-values.ts"
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
 
 const itemDepth_max = 4
 const variants_max = 6
@@ -44,7 +44,7 @@ const partFor = (path: KeyPath, templates: Templates, depth: number): unknown =>
   const known = parts.filter(([, part]) => part !== undefined)
   const item = known.find(([field]) => field === anyItem)
   // A loop over scalars may be one over a list or over a mapping.
-  if (item !== undefined) return isMapping(item[1]) ? [item[1]] : undefined
+  if (item !== undefined) return isRecord(item[1]) ? [item[1]] : undefined
   return known.length === 0 ? undefined : Object.fromEntries(known)
 }
 
@@ -57,7 +57,7 @@ const itemsByUse = (path: KeyPath, held: unknown, templates: Templates): unknown
   const second: unknown = JSON.parse(renamed, (_, part) => (typeof part === "number" ? part + 1 : part))
   const items = JSON.stringify(second) === JSON.stringify(item) ? [item] : [item, second]
   if (Array.isArray(held)) return items
-  if (isMapping(held)) return Object.fromEntries(items.map((one, index) => [`${wordFor(path)}-${index + 1}`, one]))
+  if (isRecord(held)) return Object.fromEntries(items.map((one, index) => [`${wordFor(path)}-${index + 1}`, one]))
   return undefined
 }
 
@@ -68,13 +68,13 @@ const variantsOf = (value: unknown): ReadonlyArray<unknown> => {
     return /^(?:0\.0\.0\.0|127\.0\.0\.1):\d+$/.test(value) ? [value.replace(/.*:/, "[::]:")] : []
   }
   if (Array.isArray(value)) return value.flatMap((item, index) => variantsOf(item).map((one) => value.with(index, one)))
-  if (!isMapping(value)) return []
+  if (!isRecord(value)) return []
   return Object.entries(value).flatMap(([key, child]) => variantsOf(child).map((one) => ({ ...value, [key]: one })))
 }
 
 const guessFor = (path: KeyPath, held: unknown): unknown => {
   if (Array.isArray(held)) return [wordFor(path)]
-  return isMapping(held) ? { [wordFor(path)]: "a" } : wordFor(path)
+  return isRecord(held) ? { [wordFor(path)]: "a" } : wordFor(path)
 }
 
 /** `held` is the key's default. There is always a value, so that the key's effect can be tested. */

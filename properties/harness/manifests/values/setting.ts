@@ -1,5 +1,5 @@
 /** One generated value of a chart, and the flag of Helm that sets it. */
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { shellWord } from "#properties/harness/engine/shell-word.ts"
 
 export type KeyPath = ReadonlyArray<string>
@@ -26,7 +26,7 @@ export const keyText = (path: KeyPath): string => path.map((key) => key.replace(
 export const startsWith = (path: KeyPath, prefix: KeyPath): boolean => prefix.every((key, index) => path[index] === key)
 
 export const valueAt = (values: unknown, path: KeyPath): unknown =>
-  path.reduce((inner, key) => (isMapping(inner) && Object.hasOwn(inner, key) ? inner[key] : undefined), values)
+  path.reduce((inner, key) => (isRecord(inner) && Object.hasOwn(inner, key) ? inner[key] : undefined), values)
 
 export const isEmpty = (value: unknown): boolean =>
   value === undefined ||
@@ -38,13 +38,13 @@ export const turnsOff = ({ value }: Setting): boolean => value === false || valu
 
 /** The scalars, lists and empty mappings of some values. */
 export const leavesOf = (value: unknown, path: KeyPath = []): ReadonlyArray<readonly [KeyPath, unknown]> => {
-  if (!isMapping(value) || isEmpty(value)) return path.length === 0 ? [] : [[path, value]]
+  if (!isRecord(value) || isEmpty(value)) return path.length === 0 ? [] : [[path, value]]
   return Object.entries(value).flatMap(([key, child]) => leavesOf(child, [...path, key]))
 }
 
 /** Mappings merge, as in Helm, and a null stays. */
 export const merged = (base: unknown, more: unknown): unknown => {
-  if (!isMapping(base) || !isMapping(more)) return more
+  if (!isRecord(base) || !isRecord(more)) return more
   return { ...base, ...Object.fromEntries(Object.entries(more).map(([key, value]) => [key, merged(base[key], value)])) }
 }
 

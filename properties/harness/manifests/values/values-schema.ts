@@ -1,7 +1,7 @@
 /** What a chart's values.schema.json says about its keys. Helm validates; this only chooses the values to try. */
 import { isDeepStrictEqual } from "node:util"
+import { isRecord } from "#model/objects/record.ts"
 import { isEmpty, type KeyPath, type Setting, valueAt } from "#properties/harness/manifests/values/setting.ts"
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
 import { listAt, textAt } from "#properties/harness/manifests/gitops/release.ts"
 
 type Node = Readonly<Record<string, unknown>>
@@ -53,7 +53,7 @@ export class ValuesSchema {
   #resolved(node: unknown): Node {
     const pointer = textAt(node, "$ref")
     const target = pointer?.startsWith("#/") ? valueAt(this.#root, pointer.split("/").slice(1)) : node
-    return isMapping(target) ? target : {}
+    return isRecord(target) ? target : {}
   }
 
   /** Undefined if the schema forbids the key. */

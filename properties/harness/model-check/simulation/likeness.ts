@@ -3,9 +3,9 @@ import type { ChartRequest, ChartStep } from "#model/composition/chart-step.ts"
 import type { Sync } from "#model/composition/mover.ts"
 import { isCustomKind, type Stored } from "#model/composition/requests.ts"
 import { readyOf } from "#model/controllers/node-lifecycle/taints.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { isReady } from "#model/pod/phase.ts"
 
 /** The number of values that both have at the same path. */

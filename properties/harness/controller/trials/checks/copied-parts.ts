@@ -1,6 +1,6 @@
 /** Recognises the structs that a controller has copied from a spec into a child, such as a metric. */
-import { isRecord } from "#model/objects/custom-schema.ts"
 import { equal } from "#model/objects/equality.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { contentOf, type Intent, leavesOf, objectsOf } from "#properties/harness/controller/trials/intent.ts"
 
 /** Go sends the zero value of many fields that a spec omits. */

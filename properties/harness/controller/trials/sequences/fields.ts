@@ -1,7 +1,7 @@
 /** Lists the fields of a sample object that sequences edit, and gives the object with another value of one. */
 import type { ScriptObject } from "#model/events/steps.ts"
 import { builtInResourceOf } from "#model/kinds/catalogue.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { knownTypeOf } from "#properties/harness/controller/trials/sequences/known-types.ts"
 import { entrySchemaOf, type FieldSchema, inferred } from "#properties/harness/controller/trials/sequences/schemas.ts"
 import { childSlot, completed, itemSlot, type Slot } from "#properties/harness/controller/trials/sequences/values.ts"

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto"
 import { certifyFromSeed, type KeyPair } from "#impl/http/certificates.ts"
 import type { ScriptObject } from "#model/events/steps.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { contentOf } from "#properties/harness/controller/trials/intent.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"

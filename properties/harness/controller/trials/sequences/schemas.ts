@@ -1,7 +1,8 @@
 /** The schema of a sample object: that of its definition, the published one, or one inferred from its values. */
 import type { ScriptObject } from "#model/events/steps.ts"
 import { builtInKind, builtInResourceOf, isDefinition } from "#model/kinds/catalogue.ts"
-import { type CustomSchema, isRecord } from "#model/objects/custom-schema.ts"
+import type { CustomSchema } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { resolved, type Schema } from "#model/objects/zero-values.ts"
 import { valuesAt } from "#properties/harness/manifests/application/objects.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"

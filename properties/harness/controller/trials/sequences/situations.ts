@@ -2,7 +2,7 @@
 import type { ScriptObject, Step } from "#model/events/steps.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { builtInResourceOf } from "#model/kinds/catalogue.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { isRetainedKind } from "#properties/harness/controller/trials/checks/conventions.ts"
 import { contentOf } from "#properties/harness/controller/trials/intent.ts"
 import { isCustomObject, names } from "#properties/harness/controller/trials/samples.ts"

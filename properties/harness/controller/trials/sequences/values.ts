@@ -1,7 +1,8 @@
 /** The values that a field is given: meaningful ones first, then its bounds, and bad ones that the schema allows. */
 import fc from "fast-check"
-import { type CustomSchema, isRecord, validateValue } from "#model/objects/custom-schema.ts"
+import { type CustomSchema, validateValue } from "#model/objects/custom-schema.ts"
 import { equal } from "#model/objects/equality.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { knownTypeOf } from "#properties/harness/controller/trials/sequences/known-types.ts"
 import { absentName, exampleCertificate } from "#properties/harness/controller/trials/sequences/references.ts"
 import { entrySchemaOf, type FieldSchema, schemaWith } from "#properties/harness/controller/trials/sequences/schemas.ts"

@@ -1,6 +1,6 @@
 /** The default answers of one host: a plain success, and JSON collections that remember what was stored in them. */
 import { mergePatch } from "#impl/api-server/merge-patch.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { asDocument, fromDocument, isJsonApi } from "#properties/harness/controller/trials/world/json-api.ts"
 import type { Answer, OutgoingRequest } from "#properties/harness/controller/trials/world/protocols.ts"
 import type { Dialect } from "#properties/harness/manifests/world-settings.ts"

@@ -2,7 +2,7 @@
  * Translates between the documents of JSON:API 1.1 and the plain items of a collection.
  * Deviates: Filters, sparse fieldsets and included resources are ignored.
  */
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 import type { Answer, OutgoingRequest } from "#properties/harness/controller/trials/world/protocols.ts"
 
 export interface Asked {

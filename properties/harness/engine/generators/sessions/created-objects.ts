@@ -4,7 +4,7 @@ import { builtIn, defaulted, prepareForCreate } from "#impl/api-server/registry.
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
-import { isRecord } from "#model/objects/custom-schema.ts"
+import { isRecord } from "#model/objects/record.ts"
 
 export type Fields = Readonly<Record<string, unknown>>
 

@@ -5,10 +5,8 @@
 import type { SchemaNode } from "#impl/api-server/schema-tree.ts"
 import { equal } from "#model/objects/equality.ts"
 import { ownValue } from "#model/objects/own.ts"
+import { isRecord } from "#model/objects/record.ts"
 
-type Fields = Readonly<Record<string, unknown>>
-const isRecord = (value: unknown): value is Fields =>
-  typeof value === "object" && value !== null && !Array.isArray(value)
 const listOf = (value: unknown): ReadonlyArray<unknown> => Array.isArray(value) ? value : []
 
 const listPatch = (last: unknown, next: ReadonlyArray<unknown>, schema: SchemaNode): ReadonlyArray<unknown> => {

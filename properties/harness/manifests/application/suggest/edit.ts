@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util"
 import { stringify } from "yaml"
 import type { ScriptObject } from "#model/events/steps.ts"
-import { isMapping } from "#properties/harness/engine/files/documents.ts"
+import { isRecord } from "#model/objects/record.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 
 /** Sets one field, or removes it if `value` is undefined. An empty path adds the object. */
@@ -27,7 +27,7 @@ const withValue = (target: unknown, [key, ...rest]: ReadonlyArray<string>, value
     const item = withValue(target[Number(key)], rest, value)
     return item === undefined ? target.toSpliced(Number(key), 1) : target.toSpliced(Number(key), 1, item)
   }
-  const mapping: Record<string, unknown> = isMapping(target) ? { ...target } : {}
+  const mapping: Record<string, unknown> = isRecord(target) ? { ...target } : {}
   const inner = withValue(mapping[key], rest, value)
   if (inner !== undefined) return { ...mapping, [key]: inner }
   if (!(key in mapping)) return target
@@ -73,8 +73,8 @@ const mappingLines = (before: Mapping, after: Mapping, indent: string): Readonly
     const [old, current] = [before[key], after[key]]
     const heading = `  ${indent}${key}:`
     if (isDeepStrictEqual(old, current)) return []
-    if (isMapping(old) && isMapping(current)) return [heading, ...mappingLines(old, current, `${indent}  `)]
-    if (Array.isArray(old) && Array.isArray(current) && old.length === current.length && old.every(isMapping)) {
+    if (isRecord(old) && isRecord(current)) return [heading, ...mappingLines(old, current, `${indent}  `)]
+    if (Array.isArray(old) && Array.isArray(current) && old.length === current.length && old.every(isRecord)) {
       return [heading, ...old.flatMap((item, index) => itemLines(item, current[index], `${indent}  `))]
     }
     return [...marked("-", indent, { [key]: old }), ...marked("+", indent, { [key]: current })]
