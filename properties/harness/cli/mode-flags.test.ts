@@ -5,21 +5,20 @@ import { verdictCommands } from "#properties/harness/cli/verdict-commands.ts"
 import { parseServedFaults } from "#properties/harness/serve/fault-flags.ts"
 
 const { modes } = verdictCommands.find(({ name }) => name === "check")
-const warningsOf = (given) => checkForeignFlags(selectedMode(modes, given), modes, given)
+const checkFlags = (given) => checkForeignFlags(selectedMode(modes, given), modes, given)
 
-it("warns of a flag that a mode ignores, and of no other", () => {
-  expect(warningsOf({ filename: ["a"], examples: false, runs: 1, junit: "a" })).toEqual([
-    "--no-examples has no effect with -f FILE"
-  ])
-  expect(warningsOf({ crashEachWrite: "job", nodes: "a.csv", shard: "9/2", seed: 1 })).toHaveLength(2)
+it("accepts the mode's own flags, and those of the report", () => {
+  expect(() => checkFlags({ filename: ["a"], runs: 1, junit: "a" })).not.toThrow()
 })
 
 it.each([
+  [{ filename: ["a"], examples: false }, "--no-examples cannot be combined with -f FILE"],
+  [{ crashEachWrite: "job", shard: "1/2" }, "--shard cannot be combined with --crash-each-write"],
   [{ realTime: true }, "--real-time needs -f FILE -- COMMAND"],
   [{ without: "job", command: ["true"], faults: "none" }, "--faults cannot be combined with --without"],
   [{ filename: ["a"], realTime: true }, "--real-time cannot be combined with -f FILE; it needs -f FILE -- COMMAND"]
 ])("refuses %j", (given, message) => {
-  expect(() => warningsOf(given)).toThrow(message)
+  expect(() => checkFlags(given)).toThrow(message)
 })
 
 it("gives a flag the same type in all modes of a command", () => {

@@ -37,24 +37,18 @@ export const givenIn = (parsed: Given): Given =>
 export const selectedMode = (modes: ReadonlyArray<Mode>, given: Given): Mode =>
   modes.findLast(({ selector }) => selector?.isMet(new Set(Object.keys(given)), given)) ?? modes[0]!
 
-/** Returns a warning for each flag that the mode ignores. Throws BadInput for any other flag of another mode. */
-export const checkForeignFlags = (mode: Mode, modes: ReadonlyArray<Mode>, given: Given): ReadonlyArray<string> => {
-  const warnings: Array<string> = []
+/** Throws BadInput for a flag of another mode. */
+export const checkForeignFlags = (mode: Mode, modes: ReadonlyArray<Mode>, given: Given): void => {
   for (const [key, value] of Object.entries(given)) {
     const owners = modes.filter(({ flags }) => key in flags)
     const spec = owners[0]?.flags[key]
     if (spec === undefined || key in mode.flags || (spec.type === "boolean" && value === spec.default)) continue
     const name = spec.argument === undefined ? flagName(key, value) : `a ${spec.argument.name}`
-    if (mode.ignores?.includes(key) === true) {
-      warnings.push(`${name} has no effect with ${mode.selector?.text}`)
-      continue
-    }
     const needs = `needs ${owners.map(({ selector }) => selector?.text).join(", or ")}`
     if (mode.selector === undefined) throw new BadInput({ message: `${name} ${needs}` })
     const remedy = owners.length === 1 && owners[0]!.selector?.isMet(new Set([key])) === false ? `; it ${needs}` : ""
     throw new BadInput({ message: `${name} cannot be combined with ${mode.selector.text}${remedy}` })
   }
-  return warnings
 }
 
 /** Adds the defaults. Throws BadInput for a number below its minimum, or a choice of another mode. */

@@ -49,7 +49,6 @@ export const workload: Mode = mode({
   title: "A recorded workload",
   selector: { text: "--nodes FILE --pods FILE", isMet: (given) => given.has("nodes") || given.has("pods") },
   flags: workloadFlags,
-  ignores: ["runs", "jobs", "examples", "about"],
   run: async (flags, context) =>
     (await import("#properties/harness/engine/campaign/mode/run.ts")).checkWorkload(flags, context)
 })
@@ -59,21 +58,6 @@ export const crashEachWrite: Mode = mode({
   title: "A simulated controller that crashes after each write",
   selector: { text: "--crash-each-write CONTROLLER", isMet: (given) => given.has("crashEachWrite") },
   flags: crashFlags,
-  ignores: [
-    "jobs",
-    "shard",
-    "selfCheck",
-    "about",
-    "examples",
-    "shrinkSeconds",
-    "nodes",
-    "pods",
-    "machines",
-    "podsMax",
-    "speedup",
-    "asJobs",
-    "wholeCluster"
-  ],
   run: async (flags, context) =>
     (await import("#properties/harness/engine/campaign/mode/crash-each-write/run.ts")).checkCrashes(flags, context)
 })
@@ -83,7 +67,6 @@ export const manifests: Mode = mode({
   title: "Your manifests",
   selector: { text: "-f FILE", isMet: (given) => ["filename", "kustomize", "config"].some((key) => given.has(key)) },
   flags: manifestsFlags,
-  ignores: ["examples"],
   run: confirming(async (flags: ManifestsFlags, context) => {
     if (flags.selfCheck && !flags.confirm) throw new BadInput({ message: "with -f, --self-check needs --confirm" })
     return flags.varyValues
@@ -97,7 +80,6 @@ export const controller: Mode = mode({
   title: "Your controller",
   selector: { text: "-f FILE -- COMMAND", isMet: (given) => given.has("command") || given.has("go") },
   flags: controllerFlags,
-  ignores: ["examples"],
   run: async (flags, context) => (await import("#properties/harness/controller/run.ts")).checkController(flags, context)
 })
 
@@ -190,7 +172,6 @@ export const history: Mode = mode({
   title: "A Jepsen history",
   selector: { text: "--history FILE", isMet: (given) => given.has("history") },
   flags: historyFlags,
-  ignores: ["flag", "ahead", "rest"],
   run: async (flags, context) => (await import("#properties/harness/judge/history/run.ts")).runHistory(flags, context)
 })
 

@@ -90,8 +90,6 @@ export interface Mode<Specs extends FlagSpecs = FlagSpecs> {
     readonly isMet: (given: ReadonlySet<string>, values?: Readonly<Record<string, FlagValue>>) => boolean
   }
   readonly flags: Specs
-  /** The flags of other modes that an earlier release accepted here. They get a warning, and any other is refused. */
-  readonly ignores?: ReadonlyArray<string>
   /** Loads the mode's code only when it is called, so that --help stays quick. Rejects with BadInput. */
   run(flags: ValuesOf<Specs>, context: ModeContext): Promise<Report>
 }
