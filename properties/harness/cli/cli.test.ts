@@ -227,7 +227,7 @@ describe("a campaign in shares", () => {
     expect(status).toBe(0)
     const xml = readFileSync(file, "utf8")
     expect(xml).toMatch(/<testsuites tests="\d+" failures="0" errors="0" skipped="\d+"/)
-    expect(xml).toContain("<testcase classname=\"plimsoll.campaign\" name=\"the campaign is complete\"/>")
+    expect(xml).toContain("<testcase classname=\"plimsoll.merge\" name=\"the check is conclusive\"/>")
   })
   it("with a missing or unfinished shard is inconclusive", async () => {
     const missing = await merge(shares[0]!)

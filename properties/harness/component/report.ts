@@ -14,13 +14,7 @@ import { violationJson } from "#properties/harness/serve/report.ts"
 import { addedCases, claimsOf, requestedIn } from "#properties/harness/engine/report/claims.ts"
 import { commandText } from "#properties/harness/engine/report/command-text.ts"
 import { knownDefectsIn } from "#properties/harness/engine/report/known-defects.ts"
-import {
-  campaignCase,
-  type Finding,
-  listed,
-  optionalRow,
-  type Report
-} from "#properties/harness/engine/report/report.ts"
+import { type Finding, listed, optionalRow, type Report } from "#properties/harness/engine/report/report.ts"
 import { duration } from "#properties/harness/engine/report/terminal.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { externalOnly } from "#properties/replaced.ts"
@@ -274,7 +268,6 @@ export const componentReport = (checked: Checked, context: ModeContext): Report 
         .filter(({ writes }) => writes === 0)
         .map(unusedWaiver)
     ],
-    junit: { suite: `plimsoll check --without ${cast.replaced} --seed ${seed}`, conclusive: campaignCase },
     json: () => ({
       seed,
       wall_ms,

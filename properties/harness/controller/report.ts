@@ -35,7 +35,6 @@ import { savedOwnFailures } from "#properties/harness/engine/mode/own-violations
 import { claimsBeside } from "#properties/harness/engine/report/own-failures.ts"
 import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import {
-  campaignCase,
   type Claim,
   type Finding,
   listed,
@@ -371,7 +370,6 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
     seed,
     input: input.source ?? input.manifests[0]?.file,
     isPrivate: true,
-    junit: { suite: `plimsoll check --seed ${seed}`, conclusive: campaignCase, keepsClass: true },
     json: (conclusion) => ({
       undecided: reasonsOf(conclusion),
       ...jsonOf(checked),

@@ -41,7 +41,7 @@ const internalLacks: ReadonlySet<string | undefined> = new Set(
 )
 
 const claimOf = (verdict: Verdict, { only = [], properties = [] }: Choice): Claim => {
-  const { id, kind, name, reason, says, times, whyUnexercised } = verdict
+  const { id, kind, reason, says, times, whyUnexercised } = verdict
   const own = properties.find((property) => (property.id ?? property.name) === id)
   const isInternal = own === undefined && !only.includes(id) && internalLacks.has(verdict.lacks)
   return {
@@ -53,8 +53,7 @@ const claimOf = (verdict: Verdict, { only = [], properties = [] }: Choice): Clai
     premises: verdict.verdict === "not judged" ? 0 : times,
     exempted: {},
     paused: verdict.paused,
-    reason: isInternal ? "the input lacks the internal events that they need" : (reason ?? whyUnexercised),
-    testCase: { properties: { id, says, name } }
+    reason: isInternal ? "the input lacks the internal events that they need" : (reason ?? whyUnexercised)
   }
 }
 
@@ -111,8 +110,7 @@ export const evidenceOf = (judged: Judged, choice: Choice, pages: Pages = new Ma
       kind: "always",
       isRequested: false,
       premises: 0,
-      exempted: {},
-      testCase: { group: "input" }
+      exempted: {}
     })
   }
   return {

@@ -72,11 +72,6 @@ export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: 
     statistics: { runs: 1, events: judged.lines },
     input: judged.inputs[0]?.file,
     isPrivate: true,
-    junit: {
-      suite: `plimsoll judge ${files.join(" ")}`,
-      conclusive: { group: "input", name: "plimsoll.input-conclusive" },
-      keepsClass: true
-    },
     json: (conclusion) => ({
       sentence: conclusion.sentence,
       doubts: reasonsOf(conclusion),

@@ -1,6 +1,6 @@
 /** What the report says about the releases of a GitOps repository. */
 import { count, plural } from "#properties/harness/engine/counts.ts"
-import { campaignCase, type Report } from "#properties/harness/engine/report/report.ts"
+import type { Report } from "#properties/harness/engine/report/report.ts"
 import type { Selection } from "#properties/harness/manifests/changed-releases.ts"
 import { refusalsIn } from "#properties/harness/manifests/gitops/refused-objects.ts"
 import type { Release } from "#properties/harness/manifests/gitops/release.ts"
@@ -101,6 +101,5 @@ export const unchangedReport = (releases: ReleaseCounts, input: string | undefin
   statistics: { runs: 0 },
   sentences: { held: `the change affects none of ${plural(releases.all, "release")}, so nothing was run` },
   input,
-  junit: { suite: `plimsoll check -f --seed ${seed}`, conclusive: campaignCase },
   json: () => ({ seed, runs: 0, findings: [], ...releasesJson(releases) })
 })

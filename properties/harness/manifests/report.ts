@@ -46,13 +46,7 @@ import { claimsBeside } from "#properties/harness/engine/report/own-failures.ts"
 import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import { writeText } from "#properties/harness/engine/report/outcome.ts"
 import { writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
-import {
-  campaignCase,
-  type Claim,
-  type Finding,
-  listed,
-  type Report
-} from "#properties/harness/engine/report/report.ts"
+import { type Claim, type Finding, listed, type Report } from "#properties/harness/engine/report/report.ts"
 import { writePageBeside } from "#properties/harness/engine/report/write-pages.ts"
 import { type Origin, originFor, scenarioText } from "#properties/harness/manifests/scenario/write.ts"
 import type { Property } from "#properties/framework/property.ts"
@@ -299,7 +293,6 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
     seed,
     input: prepared.manifests[0]?.file,
     isPrivate: isPrivate(checked),
-    junit: { suite: `plimsoll check -f --seed ${seed}`, conclusive: campaignCase },
     json: (conclusion) => ({
       seed,
       runs: outcomes.length,

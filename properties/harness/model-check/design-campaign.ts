@@ -178,7 +178,6 @@ export const checkDesign = async (given: DesignFlags, context: ModeContext): Pro
     seed: flags.seed,
     input: flags.file,
     sentences: { held: `no property was violated in ${plural(runs, "run")}` },
-    junit: { suite: "plimsoll check --file", conclusive: { group: "campaign", name: "the campaign is complete" } },
     json: () => ({
       seed: flags.seed,
       scopes: checked.map((one) => ({ scope: one.scope.name, runs: one.campaign.runs, steps: activityIn(one).steps }))

@@ -228,7 +228,6 @@ const reportOf = async (checked: Checked, context: ModeContext): Promise<Report>
     },
     input: prepared.manifests[0]?.file,
     isPrivate: hasSecret(plan.application.objects),
-    junit: { suite: "plimsoll model-check -f", conclusive: { group: "search", name: "the search is complete" } },
     json: () => ({
       bounds: { lag: plan.bounds?.lag?.scheduler ?? 0, crashes: flags.crashes, states_max: flags.statesMax },
       abstracted: summary.abstractions,

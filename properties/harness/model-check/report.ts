@@ -160,7 +160,6 @@ export const modelReport = (searched: ReadonlyArray<Searched>, file: string | un
     statistics: { runs: searched.length },
     input: file,
     sentences: { held: `no property was violated in ${plural(searched.length, "scope")}` },
-    junit: { suite: "plimsoll model-check", conclusive: { group: "search", name: "the search is complete" } },
     json: () => searched
   }
 }

@@ -131,7 +131,6 @@ export const serveReport = (session: Session, selection: Selection, properties?:
       ["Explain", commandText(["show", trace], {})]
     ],
     sentences: { held: "no property was violated in this session" },
-    junit: { suite: "plimsoll serve", conclusive: { group: "session", name: "the session is conclusive" } },
     json: (conclusion) => verdictOf(session, conclusion)
   }
 }

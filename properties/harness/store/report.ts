@@ -11,14 +11,7 @@ import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { commandText } from "#properties/harness/engine/report/command-text.ts"
 import { writeText } from "#properties/harness/engine/report/outcome.ts"
 import { writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
-import {
-  campaignCase,
-  type Claim,
-  type Finding,
-  listed,
-  optionalRow,
-  type Report
-} from "#properties/harness/engine/report/report.ts"
+import { type Claim, type Finding, listed, optionalRow, type Report } from "#properties/harness/engine/report/report.ts"
 import { countsText, duration } from "#properties/harness/engine/report/terminal.ts"
 import { historyText } from "#properties/harness/judge/store/file.ts"
 import { claimOf, storeFinding, type Total, undecidedIn } from "#properties/harness/judge/store/tally.ts"
@@ -120,7 +113,6 @@ export const storeReport = (campaign: StoreCampaign, context: ModeContext): Repo
     sentences: { held: skipped && `no property was violated, but ${skipped}` },
     statistics: { runs: playedCases + runs, events: campaign.entries, wall_ms, faults, operations },
     seed,
-    junit: { suite: `plimsoll check --without etcd --clock real --seed ${seed}`, conclusive: campaignCase },
     json: () => ({ seed, wall_ms, clock: "real", suite, unmetOptional })
   }
 }

@@ -314,7 +314,6 @@ export const reportOf = (checked: Checked, flags: WholeClusterFlags, isVerbose: 
     statistics: { runs: 1, wall_ms, ...(judged && { events: judged.events }) },
     sentences: { held: `${plural(rows.length - skipped, "case")} ${outcome}${remark}` },
     isPrivate: true,
-    junit: { suite: "plimsoll check --kubeconfig", conclusive: { group: "suite", name: "every case was decided" } },
     json: (conclusion) => ({ undecided: reasonsOf(conclusion), cases: rows, steps, recording: file, leftovers })
   }
 }

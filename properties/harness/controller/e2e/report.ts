@@ -97,10 +97,6 @@ export const e2eReport = (concluding: Concluding): Report => {
     suiteExitCode,
     facts: [...factsOf(concluding), ...served.facts],
     sentences: { held: "the tests passed, and no property was violated; no image ran" },
-    junit: {
-      suite: "plimsoll e2e",
-      conclusive: { group: "suite", name: "the tests pass, and the session is conclusive" }
-    },
     json: (conclusion) => ({ ...served.json(conclusion), suiteExitCode, simulatedImages: [...test.images].sort() })
   }
 }

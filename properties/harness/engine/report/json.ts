@@ -176,7 +176,7 @@ const commonReportOf = ({ command, conclusion, mode, report }: Concluded): typeo
     verdict,
     exitCode,
     sentence,
-    claims: claims.map(({ clock: __, testCase: _, undecided, ...claim }) => {
+    claims: claims.map(({ clock: _, undecided, ...claim }) => {
       const status = statusOf({ ...claim, undecided }, findings)
       return { ...claim, status, reason: status === "not exercised" ? reasonOf(claim) : undecided }
     }),

@@ -1,60 +1,18 @@
 /** The reporter for JUnit XML. The file has a failure or an error exactly if the exit code is not 0. */
-import { properties } from "#properties/all.ts"
 import { groupBy } from "#properties/framework/group-by.ts"
 import { reasonOf, statusOf } from "#properties/harness/engine/report/claims.ts"
 import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import { type Case, document } from "#properties/harness/engine/report/junit-xml.ts"
 import type { Claim, Concluded, Finding } from "#properties/harness/engine/report/report.ts"
 import { plainFindingText } from "#properties/harness/engine/report/text.ts"
-import { recordedOnly } from "#properties/recorded-only.ts"
 
-/** A test keeps its class name when its property becomes one of another kind. */
-const releasedKinds: ReadonlyMap<string, Claim["kind"]> = new Map([
-  ["kubelet.node-registered", "eventually"],
-  ["cluster.spec-observed-promptly", "always"],
-  ["endpoint-slice.converges-promptly", "always"],
-  ["garbage-collector.finalizer-removal-retried", "always"],
-  ["kubelet.admission-prompt", "always"],
-  ["kubelet.container-started-promptly", "always"],
-  ["kubelet.pod-handled-promptly", "always"],
-  ["kubelet.sidecar-stopped-promptly", "always"],
-  ["kubelet.volumes-mounted-promptly", "always"],
-  ["node-group.no-pending-work", "always"],
-  ["node-lifecycle.pods-marked-not-ready-promptly", "always"],
-  ["node-lifecycle.silent-node-marked-promptly", "always"],
-  ["node-lifecycle.stable-leader-clears-taints", "always"],
-  ["node-lifecycle.stable-leader-marks-pods-not-ready", "always"],
-  ["node-lifecycle.stable-leader-syncs-taints", "always"],
-  ["node-lifecycle.stale-taint-removed-promptly", "always"],
-  ["node-lifecycle.taints-synced-promptly", "always"],
-  ["node-lifecycle.unready-node-tainted-promptly", "always"],
-  ["node-lifecycle.untolerated-taint-evicts-promptly", "always"],
-  ["replica-set.converges-promptly", "always"],
-  ["replica-set.ownership-changed-by-controller", "leadsTo"],
-  ["replica-set.ready-pod-becomes-available", "always"],
-  ["replication-controller.converges-promptly", "always"],
-  ["replication-controller.ownership-changed-by-controller", "leadsTo"],
-  ["scheduler.stale-nomination-cleared", "leadsTo"],
-  ["scheduler.unschedulable-pod-requeued", "always"],
-  ["service-account.converges-promptly", "always"]
-])
+const passedCase = ({ id, kind, says }: Claim): Case => ({ name: id, group: kind, properties: { says } })
 
-const builtIn = new Map([...properties, ...recordedOnly].map((property) => [property.id, property]))
-
-const passedCase = ({ id, kind, says, testCase }: Claim): Case => ({
-  name: id,
-  group: releasedKinds.get(id) ?? kind,
-  properties: { says },
-  ...testCase
-})
-
+/** A violated claim keeps its class, so that a CI system sees one test in all runs. */
 const failedCase = (findings: ReadonlyArray<Finding>, { report }: Concluded): Case => {
   const { kind, message, property, says } = findings[0]!
   const claim = report.claims.find(({ id }) => id === property)
-  const named =
-    report.junit.keepsClass === true && claim !== undefined
-      ? passedCase(claim)
-      : { name: property, group: kind, properties: { says } }
+  const named = claim === undefined ? { name: property, group: kind, properties: { says } } : passedCase(claim)
   const text = findings.map(plainFindingText).join("\n\n")
   return { ...named, outcome: { as: kind === "crash" ? "error" : "failure", message: message.split("\n")[0]!, text } }
 }
@@ -77,27 +35,15 @@ const unviolatedCase = (claim: Claim, { conclusion, report }: Concluded): Case =
   return { ...passedCase(claim), outcome: { as: isRequired ? "error" : "skipped", message: reasonOf(claim), text: "" } }
 }
 
-const conclusiveCase = ({ conclusion, report }: Concluded): Case => {
+const conclusiveCase = ({ conclusion, mode }: Concluded): Case => {
+  const named = { group: mode, name: "the check is conclusive" }
   const reasons = reasonsOf(conclusion)
-  if (reasons.length === 0) return report.junit.conclusive
-  return { ...report.junit.conclusive, outcome: { as: "error", message: reasons[0]!, text: reasons.join("\n") } }
+  if (reasons.length === 0) return named
+  return { ...named, outcome: { as: "error", message: reasons[0]!, text: reasons.join("\n") } }
 }
 
-/** A merged property keeps the tests of its former ids, so that their history in a CI system goes on. */
-const withAliases = (testCase: Case): ReadonlyArray<Case> => [
-  testCase,
-  ...(builtIn.get(testCase.name)?.aliases ?? []).map((name) => ({
-    ...testCase,
-    name,
-    group: releasedKinds.get(name) ?? builtIn.get(testCase.name)!.kind,
-    properties: { aliasOf: testCase.name },
-    // One violation stays one failure.
-    ...(testCase.outcome && { outcome: { as: "skipped" as const, message: `see ${testCase.name}`, text: "" } })
-  }))
-]
-
 export const junitOf = (concluded: Concluded): string => {
-  const { claims, findings, junit, statistics } = concluded.report
+  const { claims, findings, statistics } = concluded.report
   const violated = groupBy(
     findings.filter(({ waiver }) => waiver === undefined),
     ({ property }) => property
@@ -108,8 +54,8 @@ export const junitOf = (concluded: Concluded): string => {
     conclusiveCase(concluded)
   ]
   return document(
-    junit.suite,
-    cases.flatMap(withAliases),
+    `plimsoll ${concluded.mode}`,
+    cases,
     statistics.wall_ms === undefined ? undefined : (statistics.wall_ms / 1000).toFixed(3)
   )
 }

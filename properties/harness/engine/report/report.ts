@@ -8,7 +8,6 @@ import type { ObjectRef } from "#properties/framework/object-ref.ts"
 import type { Property } from "#properties/framework/property.ts"
 import type { ClockShare } from "#properties/framework/property/kinds.ts"
 import type { Counts, CoveredChart, Fact, Forecast, Resilience, UpgradedNode } from "#traces/page-data/campaign.ts"
-import type { Case } from "#properties/harness/engine/report/junit-xml.ts"
 
 export interface SourceLine {
   readonly file: string
@@ -35,8 +34,6 @@ export interface Claim {
   /** Why the claim is inconclusive for some object, although it was exercised. */
   readonly undecided?: string | undefined
   readonly source?: SourceLine | undefined
-  /** Replaces the usual names of its JUnit test case. */
-  readonly testCase?: Partial<Omit<Case, "outcome">>
 }
 
 /** What --confirm has found out by playing a finding on Kubernetes. */
@@ -152,17 +149,6 @@ export interface Conclusion {
   readonly reasons: ReadonlyArray<Reason>
 }
 
-/** Programs match the names in JUnit files, so each mode keeps those that it released. */
-export interface JunitNames {
-  readonly suite: string
-  /** The test case that has an error if the result is inconclusive. */
-  readonly conclusive: { readonly group: string; readonly name: string }
-  /** True if a violated property keeps its own kind as its class, instead of taking the violation's. */
-  readonly keepsClass?: boolean
-}
-
-export const campaignCase: JunitNames["conclusive"] = { group: "campaign", name: "the campaign is complete" }
-
 export interface Statistics {
   readonly runs: number
   readonly events?: number
@@ -221,7 +207,6 @@ export interface Report {
   readonly input?: string | undefined
   /** True if only their owner may read the index page and the report files. */
   readonly isPrivate?: boolean
-  readonly junit: JunitNames
   /** The mode's own keys in the JSON document. */
   readonly json: (conclusion: Conclusion) => object
 }

@@ -5,7 +5,7 @@ import { reportSchemaText } from "#properties/harness/dev/docs/report-schema.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { conclude } from "#properties/harness/engine/report/conclude.ts"
 import { markdownOf } from "#properties/harness/engine/report/markdown.ts"
-import { campaignCase, findingOf } from "#properties/harness/engine/report/report.ts"
+import { findingOf } from "#properties/harness/engine/report/report.ts"
 import { sarifOf } from "#properties/harness/engine/report/sarif.ts"
 import { concluded, reportText } from "#properties/testing/reports.ts"
 
@@ -35,7 +35,6 @@ const report = (more = {}) => ({
   undecided: [],
   facts: [],
   statistics: { runs: 1 },
-  junit: { suite: "s", conclusive: campaignCase },
   ...more
 })
 const requesting = (...rest) => ({ claims: [claim("a.used", 3), { ...claim("mine", ...rest), isRequested: true }] })

@@ -23,7 +23,7 @@ const subjectOf = (keys: ReadonlyArray<string>): string => {
 const claimOf = (keys: ReadonlyArray<string>, judged: JudgedHistory): Claim => {
   const says = `${subjectOf(keys)} is ${consistency(judged)}`
   const id = `history.${consistency(judged).replace(" ", "-")}${keys[0] === "" ? "" : `:${keys[0]}`}`
-  return { id, says, kind: "history", isRequested: true, premises: 0, exempted: {}, testCase: { name: says } }
+  return { id, says, kind: "history", isRequested: true, premises: 0, exempted: {} }
 }
 
 /** One claim for each violated or undecided object, or else one for the whole history. */
@@ -116,11 +116,6 @@ export const historyReport = (judged: JudgedHistory, file: string): Report => {
     sentences: {
       held: `the history is ${consistency(judged)}`,
       violated: `the history is not ${consistency(judged)}${extent}`
-    },
-    junit: {
-      suite: `plimsoll judge --history ${file}`,
-      conclusive: { group: "input", name: "plimsoll.input-conclusive" },
-      keepsClass: true
     },
     json: () => judged
   }

@@ -31,7 +31,6 @@ export const judgeStore = async (input: Input, flags: JudgeFlags): Promise<Repor
     facts: [["Input", `${input.name}: the history of a store, ${plural(entries.length, "entry", "entries")}`]],
     statistics: { runs: 1, events: entries.length },
     input: input.name,
-    junit: { suite: `plimsoll judge ${input.name}`, conclusive: { group: "input", name: "plimsoll.input-conclusive" } },
     json: () => ({})
   }
 }

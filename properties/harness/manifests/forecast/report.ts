@@ -21,7 +21,6 @@ import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import { writeText } from "#properties/harness/engine/report/outcome.ts"
 import { writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
 import {
-  campaignCase,
   type Claim,
   type Finding,
   findingOf,
@@ -315,7 +314,6 @@ export const forecastReport = (forecast: Forecast, context: ModeContext): Report
     seed,
     input: forecast.flags.filename[0],
     isPrivate: true,
-    junit: { suite: `plimsoll check -f --seed ${seed}`, conclusive: campaignCase },
     json: (conclusion) => ({
       seed,
       runs: ran.length,

@@ -132,10 +132,6 @@ const reportOf = (played: Played, scenario: Scenario, isVerbose: boolean): Repor
     isPrivate:
       application.topology.snapshot !== undefined ||
       hasSecret(application.objects, [...steps, ...(played.steps ?? [])]),
-    junit: {
-      suite: `plimsoll run ${file} --seed ${seed}`,
-      conclusive: { group: "scenario", name: "the run is conclusive" }
-    },
     json: (conclusion) => ({
       seed,
       runs: outcomes.length,

@@ -14,7 +14,6 @@ import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { defaultRelease } from "#properties/harness/manifests/render/helm.ts"
 import { addedCases, claimsOf } from "#properties/harness/engine/report/claims.ts"
 import {
-  campaignCase,
   type Claim,
   type Finding,
   findingOf,
@@ -148,7 +147,6 @@ export const valuesReport = (searched: Searched, { isVerbose, signal }: ModeCont
     statistics: { runs: counts.tried },
     seed: flags.seed,
     input: `${chart}/Chart.yaml`,
-    junit: { suite: `plimsoll check -f --vary-values --seed ${flags.seed}`, conclusive: campaignCase },
     json: () => ({
       seed: flags.seed,
       combinations: counts,

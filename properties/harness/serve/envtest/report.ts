@@ -44,10 +44,6 @@ export const suiteReport = (
       )
     ],
     sentences: { held: `no property was violated in ${plural(sessions.length, "session")}` },
-    junit: {
-      suite: "plimsoll envtest",
-      conclusive: { group: "suite", name: "the suite passes, and every session is conclusive" }
-    },
     json: ({ sentence }) => ({
       suiteExitCode,
       sentence,

@@ -26,14 +26,7 @@ import { coveredCharts } from "#properties/harness/engine/pages/campaign-page.ts
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { claimsOf, idsOf } from "#properties/harness/engine/report/claims.ts"
 import { knownDefectsIn } from "#properties/harness/engine/report/known-defects.ts"
-import {
-  campaignCase,
-  type Claim,
-  type Finding,
-  findingOf,
-  listed,
-  type Report
-} from "#properties/harness/engine/report/report.ts"
+import { type Claim, type Finding, findingOf, listed, type Report } from "#properties/harness/engine/report/report.ts"
 import type { Options } from "#properties/harness/engine/run.ts"
 import { bugs, partsOf } from "#properties/harness/engine/bugs/catalogue.ts"
 import type { Property } from "#properties/framework/property.ts"
@@ -219,7 +212,6 @@ export const campaignReport = async (
     sentences: { held: selection.isNarrowed ? "no selected property was violated" : undefined },
     caveat: recorded === undefined || usersIn(selection).length === 0 ? undefined : realCaveat(real),
     seed,
-    junit: { suite: `plimsoll check --seed ${seed}`, conclusive: campaignCase },
     json: () => ({
       ...jsonOf(summary, coverage, options.properties, findings),
       inconclusive,

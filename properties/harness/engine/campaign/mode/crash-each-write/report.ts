@@ -1,7 +1,7 @@
 /** The report of `check --crash-each-write`. */
 import type { Crash } from "#properties/harness/engine/campaign/crash-each-write.ts"
 import { sumOf } from "#properties/harness/engine/counts.ts"
-import { campaignCase, type Finding, findingOf, type Report } from "#properties/harness/engine/report/report.ts"
+import { type Finding, findingOf, type Report } from "#properties/harness/engine/report/report.ts"
 import { alignedTable, duration } from "#properties/harness/engine/report/terminal.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
@@ -70,7 +70,6 @@ export const crashReport = ({ controller, isStopped, runs, seed }: Checked): Rep
       violated: `the end state differed after ${findings.length} of ${writes} crashes`
     },
     seed,
-    junit: { suite: `plimsoll check --crash-each-write ${controller} --seed ${seed}`, conclusive: campaignCase },
     json: () => ({ controller, writes, parted: findings.length, runs })
   }
 }
