@@ -83,12 +83,11 @@ describe("the report", () => {
     expect([text, verbose.text].map((one) => one.includes("api-server.uid-unique"))).toEqual([false, true])
     expect(xml).toMatch(/name="pod.phase-monotonic">\s*<properties>.*name="says"/)
   })
-  it("keeps the JSON values of release 0.1.0 beside the ids", async () => {
+  it("names the unmet need of each skipped check", async () => {
     const { verdicts } = await judged(regressions("p"))
     expect(verdicts.find(({ id }) => id === "pod.phase-monotonic")).toMatchObject({ verdict: "broken",
       name: "a pod's phase never goes back, and a terminal one is final", says: expect.stringContaining("phase") })
-    expect(verdicts.map(({ lacks }) => lacks))
-      .toEqual(expect.arrayContaining(["what container runtimes do", "changes of jobs", "lines that tell of it"]))
+    expect(verdicts.map(({ unmetNeed }) => unmetNeed)).toEqual(expect.arrayContaining(["runtimes", "jobs"]))
   })
   it("writes valid XML for any name", async () => {
     const { xml } = await run([regressions("<\u001b[2J&\uffff")])

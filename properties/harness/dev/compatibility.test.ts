@@ -238,10 +238,9 @@ describe("files of the early shape", () => {
     ["ctl-19", 5, undefined], ["nod-02", 5, undefined]
   ])("judge reads %s through the migration, and says what it cannot check", async (name, exitCode, id) => {
     const { status, stdout } = await inProcess("judge", early(`${name}.ndjson.gz`), "--json", "--out", newDirectory())
-    const { found, inputs: [input], verdicts } = JSON.parse(stdout)
+    const { inputs: [input], verdicts } = JSON.parse(stdout)
     const violated = verdicts.filter(({ kind, verdict }) => verdict === "broken" && kind !== "chart")
     expect([status, violated.map((one) => one.id)]).toEqual([exitCode, id === undefined ? [] : [id]])
-    expect(found.map(({ by }) => by)).toEqual(expect.arrayContaining(violated.map((one) => one.name)))
     expect(verdicts.find((one) => one.id === "scheduler.cycle").reason).toContain("early shape")
     expect(input.records).toBe(readStored(early(`${name}.ndjson.gz`)).lines.length)
     expect(input.checked).toBeGreaterThan(0.9 * input.records)

@@ -154,6 +154,7 @@ describe("the events of another implementation", () => {
     const judged = await judgeFiles([write("own.ndjson", [header, ...told, { plimsoll: "end", lines: told.length }])])
     expect(broken(judged)).toEqual([])
     expect(met(judged, true).length).toBeGreaterThan(25)
-    expect(judged.verdicts.filter(({ lacks }) => lacks?.includes("own run")).length).toBeGreaterThan(10)
+    expect(judged.verdicts.filter(({ reason }) => reason === "valid only for simulated runs").length)
+      .toBeGreaterThan(10)
   })
 })

@@ -14,8 +14,7 @@ import {
   findingOf,
   type SourceLine
 } from "#properties/harness/engine/report/report.ts"
-import { skipFor } from "#properties/harness/engine/check/needs.ts"
-import { type Source, sources } from "#properties/framework/required-events.ts"
+import { isSource } from "#properties/framework/required-events.ts"
 import { causeOf } from "#properties/harness/engine/check/causes.ts"
 
 export interface Conclusion extends Pick<Concluded, "sentence" | "verdict"> {
@@ -33,17 +32,14 @@ interface Violated {
 
 const chartsKnown = { id: "plimsoll.charts-known", says: "every event belongs to a chart of the model", invariants: [] }
 
-/** A user can supply more resources or an audit log, but not these. The values of `lacks` are frozen. */
-const internalLacks: ReadonlySet<string | undefined> = new Set(
-  (Object.keys(sources) as Array<Source>)
-    .filter((source) => !inRecordings.has(source))
-    .map((source) => skipFor([source]).lacks)
-)
+/** A user can supply more resources or an audit log, but not a component's own events. */
+const lacksInternalEvents = ({ unmetNeed }: Verdict): boolean =>
+  unmetNeed !== undefined && isSource(unmetNeed) && !inRecordings.has(unmetNeed)
 
 const claimOf = (verdict: Verdict, { only = [], properties = [] }: Choice): Claim => {
   const { id, kind, reason, says, times, whyUnexercised } = verdict
   const own = properties.find((property) => (property.id ?? property.name) === id)
-  const isInternal = own === undefined && !only.includes(id) && internalLacks.has(verdict.lacks)
+  const isInternal = own === undefined && !only.includes(id) && lacksInternalEvents(verdict)
   return {
     id,
     says,

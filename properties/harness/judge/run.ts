@@ -1,7 +1,5 @@
 /** plimsoll judge: checks recordings, audit logs, kubectl output and traces against the charts and properties. */
-import { properties } from "#properties/all.ts"
-import { type Judged, judgeInput } from "#properties/harness/judge/check.ts"
-import { sumOf } from "#properties/harness/engine/counts.ts"
+import { judgeInput } from "#properties/harness/judge/check.ts"
 import { evidenceOf } from "#properties/harness/judge/evidence.ts"
 import { judgedFacts } from "#properties/harness/judge/facts.ts"
 import type { JudgeFlags } from "#properties/harness/judge/flags.ts"
@@ -11,33 +9,10 @@ import { blameUser, loadChoice } from "#properties/harness/engine/mode/user-prop
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import type { Report } from "#properties/harness/engine/report/report.ts"
-import { recordedOnly } from "#properties/recorded-only.ts"
-import { releasedName } from "#properties/framework/released-names.ts"
 import { openFiles } from "#properties/harness/judge/read/source.ts"
 import { judgeStore } from "#properties/harness/judge/store/run.ts"
 import { completeTrace } from "#properties/harness/judge/complete-trace.ts"
 import { readingProgress } from "#properties/harness/judge/read/progress.ts"
-
-/** The JSON keys of the builds up to commit 36e60f8f. */
-const earlyKeys = ({ verdicts }: Judged): object => {
-  const found = verdicts.flatMap(({ breach, kind, name }) => {
-    if (breach === undefined) return []
-    return [{ by: kind === "chart" ? `conforms to ${name}` : name, seq: breach.seq, message: breach.message }]
-  })
-  return {
-    judgedByCharts: sumOf(verdicts, ({ kind, times }) => (kind === "chart" ? times : 0)),
-    found: found.toSorted((a, b) => (a.seq ?? Number.MAX_SAFE_INTEGER) - (b.seq ?? Number.MAX_SAFE_INTEGER))
-  }
-}
-
-/** Repeats the verdict of a merged property under each of its aliases, because programs look verdicts up by name. */
-const withMerged = (verdicts: Judged["verdicts"]): ReadonlyArray<object> => {
-  const aliasesById = new Map([...properties, ...recordedOnly].map(({ aliases = [], id }) => [id, aliases]))
-  return verdicts.flatMap((verdict) => {
-    const aliases = aliasesById.get(verdict.id) ?? []
-    return [verdict, ...aliases.map((id) => ({ ...verdict, id, name: releasedName(id) ?? id, aliasOf: verdict.id }))]
-  })
-}
 
 export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: ModeContext): Promise<Report> => {
   const { ahead, allow, covers, files, flag, rest } = flags
@@ -76,8 +51,6 @@ export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: 
       sentence: conclusion.sentence,
       doubts: reasonsOf(conclusion),
       ...judged,
-      ...earlyKeys(judged),
-      verdicts: withMerged(judged.verdicts),
       pages: Object.fromEntries([...pages].map(([id, { page }]) => [id, page]))
     })
   }

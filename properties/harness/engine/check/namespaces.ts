@@ -14,6 +14,5 @@ export const needsAllNamespaces = (property: Property): boolean => {
 }
 
 export const lacksNamespaces: Skip = {
-  lacks: "objects of all namespaces",
   reason: "the input does not cover all namespaces"
 }

@@ -71,7 +71,6 @@ const unmetNeedsOf = (property: Property, { metNeeds, partial }: Evidence): Read
 ]
 
 const lacksObstacles: Skip = {
-  lacks: "a decision",
   reason: "an object is not at its goal, and the input does not cover the objects that can prevent that"
 }
 
@@ -79,18 +78,18 @@ const lacksObstacles: Skip = {
 const doubtOf = (
   check: PropertyCheck,
   { cases, missingFields }: Evidence
-): Pick<Verdict, "lacks" | "reason" | "whyUnexercised"> | undefined => {
+): Pick<Verdict, "unmetNeed" | "reason" | "whyUnexercised"> | undefined => {
   const { findings, isUndecided, lacked, property, wasActiveAtEnd } = check
   const field = missingFields.get(lacked ?? "")
   if (field !== undefined) return { ...skipFor([lacked!]), reason: `some ${lacked} lack ${field}` }
-  if (isUndecided) return { lacks: "a decision", reason: "the check was inconclusive" }
+  if (isUndecided) return { reason: "the check was inconclusive" }
   const counted = cases[property.id]
-  if (counted?.isUndecided === true) return { lacks: "a decision", reason: counted.whyUnexercised! }
+  if (counted?.isUndecided === true) return { reason: counted.whyUnexercised! }
   if (check.lacksNamespaces && findings.times === 0) return lacksNamespaces
   if (cases[property.id]?.exempted[obstacleUnknown.name] !== undefined) return lacksObstacles
   if (property.kind === "sometimes") {
     const reason = "no event reached its condition"
-    return findings.times > 0 ? undefined : { lacks: "a case", reason, whyUnexercised: reason }
+    return findings.times > 0 ? undefined : { reason, whyUnexercised: reason }
   }
   if (wasActiveAtEnd || (property.kind === "always" && findings.times > 0)) return undefined
   if (lacked !== undefined) return skipForIncomplete(lacked)

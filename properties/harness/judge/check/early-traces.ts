@@ -15,5 +15,5 @@ export const isEarlyRun = (head: string): boolean => /"format": ?1,/.test(head.s
 
 export const earlyRestriction: Restriction = {
   ids: new Set(ids.map((id) => storedId({ id }))),
-  skip: { lacks: "events of the current trace shape", reason: "the trace has the early shape of format 1" }
+  skip: { reason: "the trace has the early shape of format 1" }
 }

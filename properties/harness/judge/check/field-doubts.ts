@@ -47,6 +47,6 @@ export class FieldDoubts {
   applyTo(verdict: Verdict): Verdict {
     if (![...this.#doubts.values()].some((doubt) => decides(doubt, verdict))) return verdict
     const reason = "a field that is not modelled can decide the outcome"
-    return { ...verdict, times: 0, verdict: "not judged", lacks: "a decision", reason }
+    return { ...verdict, times: 0, verdict: "not judged", reason }
   }
 }

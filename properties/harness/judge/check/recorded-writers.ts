@@ -109,7 +109,7 @@ export class RecordedWriters {
   applyTo(verdict: Verdict): Verdict {
     if (verdict.verdict !== "held" || !this.#unattributed.has(verdict.id)) return verdict
     const reason = "the client of a write that could violate it is unknown"
-    return { ...verdict, times: 0, verdict: "not judged", lacks: "a decision", reason }
+    return { ...verdict, times: 0, verdict: "not judged", reason }
   }
 
   get notes(): ReadonlyArray<string> {

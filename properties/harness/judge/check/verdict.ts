@@ -2,6 +2,7 @@
 import type { Line } from "#model/events.ts"
 import { builtInKind, builtInResources } from "#model/kinds/catalogue.ts"
 import { epoch_ms } from "#model/limits.ts"
+import type { Need } from "#properties/framework/required-events.ts"
 import { displayName } from "#properties/harness/judge/read/resource.ts"
 import type { PausedWait } from "#properties/harness/engine/check/cases.ts"
 import type { Broken, Owed } from "#properties/harness/engine/check/violation.ts"
@@ -56,8 +57,8 @@ export interface Verdict extends Identity {
   /** The first violation for each object, without the allowed ones. */
   readonly violations?: ReadonlyArray<Breach>
   readonly allowed?: ReadonlyArray<AllowedBreach>
-  /** Why it was skipped, in the wording of release 0.1.0. */
-  readonly lacks?: string
+  /** The need that the input does not meet, if it was skipped for that. */
+  readonly unmetNeed?: Need
   /** Why its premise never held, if the property can say. */
   readonly whyUnexercised?: string
   /** Why it was skipped. */

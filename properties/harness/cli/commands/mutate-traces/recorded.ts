@@ -12,8 +12,6 @@ import {
   type RecordedResult, mutationTestRecordings
 } from "#properties/harness/dev/strength/trace-mutation/recorded.ts"
 import type { Recorded } from "#properties/harness/dev/strength/trace-mutation/recorded-history.ts"
-import releasedReasons
-  from "#properties/harness/dev/strength/trace-mutation/released-reasons.json" with { type: "json" }
 
 const required = 0.95
 const requiredOfKind = 0.8
@@ -72,22 +70,14 @@ const textOfRecorded = (result: RecordedResult, listed_max: number): string => {
   ].join("\n")
 }
 
-/** Reasons are keys in the JSON output, so there they keep the wording of release 0.1.0. */
-const released = (reason: string): string => (releasedReasons as Readonly<Record<string, string>>)[reason] ?? reason
-const jsonOf = (outcome: RecordedResult): string => JSON.stringify({
-  ...outcome,
-  reasons: Object.fromEntries(Object.entries(outcome.reasons).map(([why, count]) => [released(why), count])),
-  contradicted: outcome.contradicted.map((mutant) => ({ ...mutant, why: released(mutant.why) })),
-  ...totalOf(outcome)
-})
-
 /** Returns the exit code. */
 export const mutateRecordings = (files: ReadonlyArray<string>, flags: TeethFlags): number => {
   const chance = new Chance(flags.seed)
   const outcome = mutationTestRecordings(files.map(recordingIn), { charts, properties: [...properties, ...recordedOnly],
     perKind: flags.perKind, pick: (n) => chance.stream("teeth", "mutant").below(n) })
   const total = totalOf(outcome)
-  console.log(flags.json ? jsonOf(outcome) : `${textOfRecorded(outcome, flags.survivors)}\n` +
+  console.log(flags.json ? JSON.stringify({ ...outcome, ...total })
+    : `${textOfRecorded(outcome, flags.survivors)}\n` +
     `Required: ${required * 100} % overall, ${requiredOfKind * 100} % of each kind ` +
     `with at least ${mutantsPerKind_min} mutants ` +
     `(weakest: ${total.weakest?.kind ?? "none"}).`)
