@@ -8,7 +8,7 @@ import { deciders } from "#properties/harness/spec/decisions.ts"
 import { machineConfig } from "#properties/harness/spec/machine-config.ts"
 import { ruleVectors } from "#properties/harness/spec/rule-vectors.ts"
 import { schemaFiles } from "#properties/harness/spec/schemas.ts"
-import type { DecisionSpec, Specification } from "#properties/harness/spec/shape.ts"
+import type { Specification } from "#properties/harness/spec/shape.ts"
 import { unwrapped } from "#properties/harness/spec/text.ts"
 import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"
 import { releaseSpecs } from "#properties/harness/spec/releases.ts"
@@ -31,15 +31,13 @@ const readme = (): string =>
     )
     .join("\n")
 
-const namesOf = ({ aliases, name }: DecisionSpec): ReadonlyArray<string> => [name, ...aliases]
-
 function* decisionVectorFiles(): Generator<readonly [path: string, text: string]> {
   const stored = storedDecisionVectors()
   for (const decider of deciders()) {
     const { exportedName, name } = decider
     const vectors = stored.get(name)!
     const text = decisionVectorsText({ ...vectors, decisions: exportedName })
-    for (const file of new Set([exportedName, name])) yield [`data/vectors/decisions/${file}.json`, text]
+    yield [`data/vectors/decisions/${exportedName}.json`, text]
     const outcomes = outcomeVectors(decider, vectors)
     if (outcomes === undefined) continue
     const keys = Object.fromEntries(Object.entries(outcomes.keys).map(([key, meaning]) => [key, unwrapped(meaning)]))
@@ -59,7 +57,7 @@ export const dataFiles = (specification: Specification): ReadonlyMap<string, str
     ["releases.json", releaseSpecs()],
     ["fields.json", { fields: specification.fields, kindsWithoutRows }],
     ...[...schemaFiles(events)].map(([path, schema]) => [`schemas/${path}`, schema] as const),
-    ...decisions.flatMap((chart) => namesOf(chart).map((name) => [`decisions/${name}.json`, chart] as const)),
+    ...decisions.map((chart) => [`decisions/${chart.name}.json`, chart] as const),
     ...charts.map((chart) => [`charts/${chart.name}.json`, machineConfig(chart, limits)] as const),
     ...charts.map(({ name }) => [`vectors/charts/${name}.json`, chartVectors(name)] as const),
     ...Object.entries(ruleVectors()).map(([rule, vectors]) => [`vectors/rules/${rule}.json`, vectors] as const)

@@ -108,7 +108,7 @@ const fileOf = (component: string, states: DecisionSpec["states"]): string => {
 const retries = 30
 
 export const decisionSpec = (decider: Decider, limitsOf: (component: string) => Iterable<LimitSpec>): DecisionSpec => {
-  const { chart, component, exportedName, name, owner, properties } = decider
+  const { chart, component, exportedName, owner, properties } = decider
   const { terms = {}, view, work, writes } = chart.root.meta as Words
   const states = statesOf(decider)
   const file = fileOf(owner === "replication-controller" ? "replica-set" : owner, states)
@@ -135,7 +135,6 @@ export const decisionSpec = (decider: Decider, limitsOf: (component: string) => 
   )
   return {
     name: exportedName,
-    aliases: name === exportedName ? [] : [name],
     title: component.decides === undefined ? title : `${title}: ${component.decides}`,
     component: owner,
     file,

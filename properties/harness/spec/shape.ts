@@ -182,8 +182,6 @@ export interface PhaseSpec {
 export interface DecisionSpec {
   /** The name of its component: "job". If that has several charts, a suffix follows: "kubelet-status". */
   readonly name: string
-  /** Its name in earlier releases, if that was another: "job-controller". Its files exist under both. */
-  readonly aliases: ReadonlyArray<string>
   /** "the Job controller". */
   readonly title: string
   readonly component: string

@@ -6,7 +6,7 @@ import { specification } from "#properties/harness/spec/specification.ts"
 import { formatVersion } from "#traces/format.ts"
 
 /** The version of the files' layout and shape. docs/reference/specification.md says when it is raised. */
-export const specFormat = 1
+export const specFormat = 2
 export const indexPath = "data/index.json"
 export const checksumsPath = "data/checksums.sha256"
 
@@ -23,9 +23,7 @@ export const withChecksums = (files: ReadonlyMap<string, string>): ReadonlyMap<s
 export const specFiles = (): ReadonlyMap<string, string> => {
   const collected = specification()
   const files = new Map([...dataFiles(collected), ...siteFiles(collected)])
-  const olderNames = Object.fromEntries(collected.decisions.flatMap(({ aliases, name }) =>
-    aliases.map((alias) => [alias, name])))
   const index = { plimsoll: "specification", format: specFormat, version: collected.version,
-    traceFormat: formatVersion, files: [...files.keys(), checksumsPath].toSorted(), olderNames }
+    traceFormat: formatVersion, files: [...files.keys(), checksumsPath].toSorted() }
   return withChecksums(new Map([[indexPath, jsonText(index)], ...files]))
 }

@@ -6,6 +6,7 @@ import { anchors, type Links, pageOf } from "#properties/harness/spec/site/links
 import { type Content, html, type Markup, prose, table } from "#properties/harness/spec/site/markup.ts"
 
 const name = "ttl-after-finished"
+const storedName = "ttl-controller"
 
 const row = (event: string, fields: Content, result: Content): Markup =>
   html`<tr>
@@ -31,7 +32,7 @@ const stepsOf = ({ state, unmet, view, write }: WriteVector): Content => {
 export const firstExample = (links: Links): Content => {
   const decisions = links.catalogue.specification.decisions.find((one) => one.name === name)
   if (decisions === undefined) return false
-  const vectors = storedDecisionVectors().get(decisions.aliases[0]!)!.writes
+  const vectors = storedDecisionVectors().get(storedName)!.writes
   // These two vectors differ only in the time. The stored pair has the allowed deletion first and the early one second,
   // but a trace is in the order of time.
   const pair = vectors.filter((vector) => /hasExpired: .* view\.now_ms$/.test(vector.name)).toReversed()
