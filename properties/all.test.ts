@@ -8,7 +8,7 @@ import { properties as ours } from "#properties/all.ts"
 import { recordedOnly } from "#properties/recorded-only.ts"
 import { rarePremises } from "#properties/node-network.ts"
 import released from "#properties/framework/released-names.json" with { type: "json" }
-import { idOfName, releasedName } from "#properties/framework/released-names.ts"
+import { idOfName } from "#properties/framework/released-names.ts"
 
 /** Includes the properties of controllers that only a recorded cluster has. */
 const properties = [...ours, ...recordedOnly, ...rarePremises]
@@ -34,7 +34,7 @@ describe("all properties", () => {
     expect(ids).toEqual(
       expect.arrayContaining(["scheduler.feasible-pod-scheduled", "node-lifecycle.user-taint-preserved"]))
   })
-  it.each(["id", "says", "name"])("have a unique %s", (field) => {
+  it.each(["id", "says"])("have a unique %s", (field) => {
     const values = properties.map((property) => property[field])
     expect(values.filter((value, i) => values.indexOf(value) !== i)).toEqual([])
   })
@@ -61,13 +61,11 @@ describe("released names", () => {
     const pairs = Object.entries(released).flatMap(([id, names]) => names.map((name) => [id, name]))
     expect(pairs.filter(([id, name]) => idOfName(name) !== id)).toEqual([])
   })
-  it("stay the `name` of a property, and an earlier sentence leads to its successor", () => {
-    expect(properties.find(({ id }) => id === "kubelet.terminating-pod-removed").name)
-      .toBe("a pod that is being deleted on a live node is gone in the end")
+  it("lead to the successor of a merged property", () => {
     expect(idOfName("a ReplicaSet never creates more pods than it wants")).toBe("replica-set.no-excess-creations")
   })
   it("are unknown for any other string", () => {
-    expect([releasedName("constructor"), idOfName("constructor")]).toEqual([undefined, undefined])
+    expect(idOfName("constructor")).toBeUndefined()
   })
 })
 

@@ -70,7 +70,7 @@ const start = (seed: number, options: Options = {}) => {
       lines.push(line)
       onEvent(line)
       options.listen?.(line)
-      for (const { message, property } of monitors.onEvent([line])) broken.push(`${property}: ${message}`)
+      for (const { id, message } of monitors.onEvent([line])) broken.push(`${id}: ${message}`)
     } })
   members.forEach((name, i) => {
     world.addMachine({ name: `cp-${i}`, role: "control-plane", capacity: {}, labels: {} })

@@ -29,7 +29,7 @@ export { always, eventually, leadsTo, sometimes } from "#properties/harness/engi
 export { violation } from "#properties/framework/property.ts"
 export type {
   Always, Checked, Context, Each, EventContext, Eventually, Exemption, LeadsTo, Obligation, Property, Sometimes,
-  Subject, Unless, UserProperty, Violation, ViolationFields
+  Subject, Unless, Violation, ViolationFields
 } from "#properties/framework/property.ts"
 
 // oxlint-disable-next-line import/no-self-import -- A scenario's modules import this one.

@@ -17,9 +17,9 @@ import { isEarlyEvent } from "#traces/early-shape.ts"
  * `replaceNodes`, and `design`. Format 9 added `module`, `repeat`, `broke.thrownBy`, `broke.reads`, `design.scope` and
  * `design.run`. Format 10 added the step `kubectl`, the external input `heal`, a fault step's `atWrite`, and
  * an expectation's `duringFaults` and `assume`.
- * All are read.
+ * Format 11 dropped `broke.property`. All are read.
  */
-export const formatVersion = 10
+export const formatVersion = 11
 
 export const Header = Schema.Struct({
   plimsoll: Schema.Literal("trace"),
@@ -41,8 +41,8 @@ export const Header = Schema.Struct({
     /** The id of the property or chart, and its sentence at the time. Absent in format 1. */
     id: Schema.optionalKey(Schema.String),
     says: Schema.optionalKey(Schema.String),
-    /** The `name` of the property, or the chart. */
-    property: Schema.String,
+    /** The property's sentence in release 0.1.0, or the chart. Absent since format 11. */
+    property: Schema.optionalKey(Schema.String),
     invariants: Schema.Array(Schema.Number),
     message: Schema.String,
     /** The id of the property that threw an exception. */
@@ -150,7 +150,7 @@ const readHeader = (text: string | undefined, file: string, inspect: Inspect | u
   if (raw === null || typeof raw !== "object" || raw.plimsoll !== "trace") {
     throw new BadTrace({ message: `${file} is not a Plimsoll trace: line 1 must be a header with "plimsoll":"trace"` })
   }
-  if (![1, 2, 3, 4, 5, 6, 7, 8, 9, formatVersion].includes(raw.format as number)) {
+  if (![1, 2, 3, 4, 5, 6, 7, 8, 9, 10, formatVersion].includes(raw.format as number)) {
     throw new BadTrace({
       message: `${file} has trace format ${String(raw.format)}; this version reads formats 1 to ${formatVersion}. ` +
         "Use the version of Plimsoll that the header names, or a newer one"

@@ -39,7 +39,7 @@ export const Regression = Schema.Struct({
   found: Schema.String,
   /** The violation before the fix. */
   broke: Schema.Struct({
-    kind: broke.kind, id: broke.id, property: Schema.optionalKey(broke.property), invariants: broke.invariants
+    kind: broke.kind, id: broke.id, property: broke.property, invariants: broke.invariants
   }).check(Schema.makeFilter(({ id, property }) => (id ?? property) === undefined ? "it needs an \"id\"" : undefined)),
   shrunk: Header.fields.shrunk,
   bug: Header.fields.bug,

@@ -135,14 +135,15 @@ const withHistory = (
 }
 
 type Broke = NonNullable<Header["broke"]>
-type Violation = Pick<Broke, "obligation" | "property" | "seq"> & Partial<Pick<Broke, "kind" | "message">>
+type Violation = Pick<Broke, "obligation" | "property" | "says" | "seq"> & Partial<Pick<Broke, "kind" | "message">>
 
 /** `at`: an event to explain instead of the violation. */
 export const why = (
   violation: Violation | undefined, lines: ReadonlyArray<Line>, at?: number, cited: Cited = { seqs: [], uids: [] }
 ): Why => {
   const given: Partial<Violation> = at === undefined ? violation ?? {} : {}
-  const { kind, message = "", obligation, property = "", seq } = given
+  const { kind, message = "", obligation, seq } = given
+  const property = given.says ?? given.property ?? ""
   const text = `${message} ${obligation?.entity ?? ""}`
   const deadline = obligation === undefined ? undefined : explainDeadline(obligation, property, lines)
   const isAtEnd = (at ?? seq ?? deadline) === undefined

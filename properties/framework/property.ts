@@ -23,7 +23,7 @@ import {
 } from "#properties/framework/property/checks.ts"
 import type { Each, EventType, ObjectResource } from "#properties/framework/property/declaration.ts"
 import type {
-  Always, Eventually, Invariants, LeadsTo, Named, Property, Sometimes, UserProperty
+  Always, Eventually, Invariants, LeadsTo, Named, Property, Sometimes
 } from "#properties/framework/property/kinds.ts"
 import {
   declaredLeadsTo, type FollowedByDeclaration, type LeadsToDeclaration
@@ -31,7 +31,6 @@ import {
 import { observable } from "#properties/framework/property/observation.ts"
 import type { Traits } from "#properties/framework/property/traits.ts"
 import { messageIn } from "#properties/framework/property/violation.ts"
-import { releasedName } from "#properties/framework/released-names.ts"
 
 export type { Checked } from "#properties/framework/property/checks.ts"
 export type {
@@ -39,8 +38,7 @@ export type {
 } from "#properties/framework/property/declaration.ts"
 export type {
   Always, CountExemption, Eventually, Exemption, GiveUp, Invariants, LeadsTo, Obligation, Property, MonitorResult,
-  Sometimes,
-  UserProperty
+  Sometimes
 } from "#properties/framework/property/kinds.ts"
 export { sharing, type Traits, withTraits } from "#properties/framework/property/traits.ts"
 export {
@@ -50,9 +48,8 @@ export {
 /** A hand-written monitor's result for one case in which the premise and the claim both held. */
 export const satisfied = 1
 
-/** Marks a property as given by a user. One of release 0.1.0, which has only a `name`, gets its `id` and `says`. */
-export const identified = (property: UserProperty): Property =>
-  ({ ...property, id: property.id ?? property.name, says: property.says ?? property.name, isUsers: true })
+/** Marks a property as given by a user. */
+export const identified = (property: Property): Property => ({ ...property, isUsers: true })
 
 /** For tests: runs one property with its own history, one event at a time. */
 export const alone = ({ make }: Always): (line: Line) => string | undefined => {
@@ -67,7 +64,7 @@ export const alone = ({ make }: Always): (line: Line) => string | undefined => {
 
 type Prefixes = ReadonlyArray<string>
 const metadata = (id: string, says: string, invariants: Invariants, hears: Prefixes | undefined): Named =>
-  ({ id, says, name: releasedName(id) ?? says, invariants, ...(hears === undefined ? {} : { hears }) })
+  ({ id, says, invariants, ...(hears === undefined ? {} : { hears }) })
 
 export function always<const E extends Each>(declaration: AlwaysDeclaration<E>): Always
 export function always(

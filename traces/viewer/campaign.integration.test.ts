@@ -17,11 +17,11 @@ const markup = "</script><img src=x onerror=alert(1)>"
 it("shows a failure, draws a chart's coverage, filters the properties, and links the trace's page", async () => {
   const module = join(out, "my properties.mjs")
   writeFileSync(module, `export const mine = { kind: "always", id: "index", says: ${JSON.stringify(markup)},
-    name: "mine", invariants: [], make: () => ({ seq }) => seq === 300 ? ${JSON.stringify(`${markup}!`)} : undefined }`)
+    invariants: [], make: () => ({ seq }) => seq === 300 ? ${JSON.stringify(`${markup}!`)} : undefined }`)
   const { stderr, stdout } = plimsoll("check", "--seed", "3", "--runs", "1", "--no-examples", "--properties", module,
     "--about", "services", "--skip", "api-server.*", "--out", out, "--json")
   expect(stdout, stderr).not.toBe("")
-  const { coverage, index, neverIds } = JSON.parse(stdout)
+  const { coverage, index, never } = JSON.parse(stdout)
   const { page, problems } = await openPage(browser, index)
   const text = (selector: string) => page.locator(selector).first().innerText()
   expect(await text("h1")).toBe("violated: index does not hold")
@@ -38,7 +38,7 @@ it("shows a failure, draws a chart's coverage, filters the properties, and links
   expect(await page.locator(".untaken li").count()).toBe(untaken.length)
 
   await page.getByRole("button", { name: /^not reached/ }).click()
-  expect(await text("#properties [role=status]")).toBe(`${neverIds.length} properties`)
+  expect(await text("#properties [role=status]")).toBe(`${never.length} properties`)
   await page.getByRole("button", { name: /^skipped/ }).click()
   await page.getByRole("button", { name: "Property", exact: true }).click()
   expect(await text(".properties tbody th")).toMatch(/^api-server\./)

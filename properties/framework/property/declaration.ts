@@ -12,7 +12,6 @@ import type { Moment } from "#properties/framework/history/versioned.ts"
 import type { Exemption, Invariants, Named } from "#properties/framework/property/kinds.ts"
 import { Reads } from "#properties/framework/property/reads.ts"
 import { type Traits, traitsOf } from "#properties/framework/property/traits.ts"
-import { releasedName } from "#properties/framework/released-names.ts"
 
 export type EventType = Event["type"]
 type Events = { readonly [E in Event as E["type"]]: E }
@@ -115,7 +114,7 @@ export const described = (
   if (unknown !== undefined) throw new TypeError(`the property ${id} names "${unknown}", which is no resource or event`)
   const prefixes = [...subscribed, ...recalls].map((each) => isResource(each) ? `${each}.` : each)
   return {
-    id, says, name: releasedName(id) ?? says, invariants, ...traitsOf(declaration),
+    id, says, invariants, ...traitsOf(declaration),
     hears: [...new Set([...prefixes, ...also, ...forgetsAt, ...recalls.length === 0 ? [] : processEnds])],
     needs: [...new Set([...prefixes.map(sourceOf), ...needs])],
     ...(followingReads in declaration && {

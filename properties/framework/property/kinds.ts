@@ -19,8 +19,6 @@ export interface Named extends Traits {
   readonly aliases?: ReadonlyArray<string>
   /** One sentence that is false when the property is violated. It may be reworded in any release. */
   readonly says: string
-  /** The sentence that identified the property in release 0.1.0; `says` for a newer one. Prefer `id` or `says`. */
-  readonly name: string
   readonly invariants: Invariants
   /**
    * The event type prefixes that the monitor subscribes to ("object.", "podGc.chosen"). Committed changes also match by
@@ -188,7 +186,3 @@ export type Eventually = Named & {
 export type Sometimes = Named & { readonly kind: "sometimes"; readonly make: Make<(line: Line) => boolean> }
 
 export type Property = Always | LeadsTo | Eventually | Sometimes
-
-type Unidentified<P> = P extends Property ? Omit<P, "id" | "says"> & Partial<Pick<P, "id" | "says">> : never
-/** A property as a user may write it: release 0.1.0 had `name` alone, which then serves as `id` and `says` too. */
-export type UserProperty = Unidentified<Property>

@@ -6,7 +6,6 @@ import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Effect } from "effect"
 import { Command } from "effect/cli"
 import { afterAll, expect, it, vi } from "vitest"
-import { properties } from "#properties/all.ts"
 import { joined } from "#properties/harness/cli/commands/bugs/search-workers.ts"
 import { refreshed, saveBugRow } from "#properties/harness/cli/commands/bugs/tables.ts"
 import { bugs } from "#properties/harness/cli/bugs.ts"
@@ -112,8 +111,7 @@ it("--keep updates a track record of release 0.1.0 and preserves its measurement
     expect(measured(before)).toHaveLength(3)
     expect(measured(after)).toEqual(measured(before))
   }
-  const sentence = "a reflector's copy holds all that was committed before it asked"
-  const { id } = properties.find(({ name }) => name === sentence)!
+  const id = "informer.initial-list-fresh"
   expect(rowsIn(after, "bugs").map((row) => row[3]).slice(1)).toEqual([`\`${id}\``, "`leader-election.elector`"])
   expect(after.match(/^#.*/gm)).toEqual(before.match(/^#.*/gm))
   expect(rowsIn(after, "regressions").length).toBeGreaterThan(40)

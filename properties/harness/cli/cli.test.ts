@@ -10,6 +10,7 @@ import { stale } from "#properties/harness/cli/draw.ts"
 import { inProcess, launcher as main, plimsoll, plimsollWith } from "#properties/testing/cli.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { campaignDataIn } from "#properties/testing/campaign-page.ts"
+import { formatVersion } from "#traces/format.ts"
 
 const golden = packageFile("traces/golden.ndjson")
 const results = (of: string) => readdirSync(of).filter((file) => file.startsWith("results-"))
@@ -162,7 +163,9 @@ describe("an input without lines", () => {
     expect(await inProcess("replay", file))
       .toMatchObject({ status: 0, stdout: expect.stringContaining("violated informer.initial-list-fresh") })
     expect(await inProcess("replay", file, "--to", file)).toMatchObject({ status: 0 })
-    expect(readFileSync(file, "utf8")).toBe(whole)
+    // The golden trace may have an earlier format.
+    const inCurrentFormat = whole.replace(/"format":\d+/, `"format":${formatVersion}`).replace(/"property":".*?",/, "")
+    expect(readFileSync(file, "utf8")).toBe(inCurrentFormat)
   })
 })
 

@@ -4,7 +4,6 @@ import { exitCodes } from "#properties/harness/engine/report/outcome.ts"
 import { readShown } from "#properties/harness/cli/commands/show/input.ts"
 import { audited, judged, pod, recorded, Scratch, timeAt } from "#properties/testing/judge-inputs.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { releasedName } from "#properties/framework/released-names.ts"
 import { inProcess } from "#properties/testing/cli.ts"
 
 const scratch = new Scratch()
@@ -86,7 +85,7 @@ describe("the report", () => {
   it("names the unmet need of each skipped check", async () => {
     const { verdicts } = await judged(regressions("p"))
     expect(verdicts.find(({ id }) => id === "pod.phase-monotonic")).toMatchObject({ verdict: "broken",
-      name: "a pod's phase never goes back, and a terminal one is final", says: expect.stringContaining("phase") })
+      says: expect.stringContaining("phase") })
     expect(verdicts.map(({ unmetNeed }) => unmetNeed)).toEqual(expect.arrayContaining(["runtimes", "jobs"]))
   })
   it("writes valid XML for any name", async () => {
@@ -105,7 +104,8 @@ describe("--allow", () => {
     expect(text).toMatch(/Allowed +pod\.pod on Pod shop\/p: known/)
   })
   it("takes patterns and the sentences of release 0.1.0, and reports unused entries", async () => {
-    const file = allow(["pod.pod", "pods shop/w*-*"], [releasedName("pod.phase-monotonic"), "*"], ["pod.pod", "shop/x"])
+    const sentence = "a pod's phase never goes back, and a terminal one is final"
+    const file = allow(["pod.pod", "pods shop/w*-*"], [sentence, "*"], ["pod.pod", "shop/x"])
     expect(await judged(regressions("web-1", "web-2"), { allow: file })).toMatchObject({ verdict: "held",
       sentence: expect.stringContaining("4 allowed violations"), unusedAllowances: [{ where: `${file}:3` }] })
   })

@@ -21,7 +21,8 @@ const releases = [
   { version: "0.6.0", commit: "b3d64a60" },
   { version: "0.7.0", commit: "b57f95ce" },
   { version: "0.8.0", commit: "979c6b29" },
-  { version: "0.9.0", commit: "957e1766" }
+  { version: "0.9.0", commit: "957e1766" },
+  { version: "0.10.0", commit: "cab877b9" }
 ]
 
 const releaseFile = (commit, file) => packageFile(`traces/fixtures/releases/${commit}/${file}`)
@@ -49,27 +50,25 @@ describe("files of release 0.1.0", () => {
   })
   it.each(["bug.json", "regression.json"])("%s names its property by id, and runs", async (file) => {
     const { broke } = readStored(release(file))
-    expect(library.properties.find(({ id }) => id === broke.id)?.name).toBe(broke.property)
+    expect(releasedNames[broke.id]).toContain(broke.property)
     const { stdout } = await replayed(release(file), { to: newTrace(), json: true })
     expect(JSON.parse(stdout)).toMatchObject(file === "bug.json" ? { id: broke.id } : { verdict: "held" })
   })
   it("campaign results keep their violations and their counts", async () => {
     const out = newDirectory()
     const summary = JSON.parse((await inProcess("merge", release("violated"), "--out", out, "--json")).stdout)
-    expect(summary.broken).toMatchObject({ id: "informer.initial-list-fresh",
-      property: "a reflector's copy holds all that was committed before it asked" })
+    expect(summary.broken).toMatchObject({ id: "informer.initial-list-fresh" })
     const held = JSON.parse((await inProcess("merge", release("held"), "--out", out, "--json")).stdout)
     // That release counted no premises, and its charts were different.
     const { charts, properties } = campaignDataIn(held.index)
     expect([charts, properties.find(({ kind }) => kind === "always").count]).toEqual([undefined, undefined])
-    const reached = Object.keys(held.sometimesById).filter((id) => held.sometimesById[id] > 0)
+    const reached = Object.keys(held.sometimes).filter((id) => held.sometimes[id] > 0)
     expect([held.runs, reached.length > 10]).toEqual([2, true])
-    expect(reached.map((id) => held.sometimes[releasedNames[id][0]]))
-      .toEqual(reached.map((id) => held.sometimesById[id]))
+    expect(reached.filter((id) => !Object.hasOwn(releasedNames, id))).toEqual([])
   })
 })
 
-const isRecent = ({ version }) => ["0.8.0", "0.9.0"].includes(version)
+const isRecent = ({ version }) => ["0.8.0", "0.9.0", "0.10.0"].includes(version)
 
 describe.each(releases.filter((one) => !isRecent(one)))("files of release $version", ({ commit }) => {
   const given = (file) => releaseFile(commit, file)

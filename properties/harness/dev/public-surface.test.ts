@@ -9,7 +9,7 @@ const surface: Readonly<Record<string, string>> = {
     sometimes violation clockSkew afterFault recentFault Violated Inconclusive Always CheckOptions CheckResult
     Checked ClusterOptions Context Each EventContext Eventually Exemption Failure Fault Finding History JudgeOptions
     JudgeResult LeadsTo ObjectRef Obligation Operation Property Reason RunInput ScenarioObject ScenarioOptions
-    ScenarioResult SessionVerdict Sometimes Subject TestCluster Topology Unless UserProperty Verdict Version View
+    ScenarioResult SessionVerdict Sometimes Subject TestCluster Topology Unless Verdict Version View
     Violation ViolationFields`,
   "plimsoll/controller": `
     ApiError Cache Client Controller HoldsOptions Inconclusive InputOptions Key OpenObject ReconcileContext

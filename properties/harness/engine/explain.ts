@@ -24,7 +24,7 @@ const completed = (events: Why, chain: ReadonlyArray<Link>, lines: Timeline["lin
 
 /** The events are selected as if the chain's first object had violated liveness at the end of `lines`. */
 const aboutFirstObject = (chain: ReadonlyArray<Link>, lines: Timeline["lines"]): Explanation => {
-  const stuck = { kind: "liveness", property: "", message: chain[0]?.object?.uid ?? "" } as const
+  const stuck = { kind: "liveness", message: chain[0]?.object?.uid ?? "" } as const
   return completed(why(stuck, lines, undefined, citedBy(chain)), chain, lines)
 }
 

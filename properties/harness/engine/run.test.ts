@@ -86,7 +86,7 @@ describe("a run", () => {
     const broken = run(input, { properties: [noPods], record: (line) => {
       last = line
     } })
-    expect([broken.verdict, broken.broken?.property]).toEqual(["safety", "no pod exists"])
+    expect([broken.verdict, broken.broken?.says]).toEqual(["safety", "no pod exists"])
     expect(broken.broken?.line).toBe(last)
     const never = eventually("test.in-west", "the sun rises in the west", [], () =>
       ({ line: () => {}, holds: () => "it does not" }))
@@ -130,7 +130,7 @@ describe("a failure", () => {
     const early = always("test.phase-long", "the core phase is long", [], () => (line) =>
       begins((at_ms) => at_ms < 200_000)(line) ? "it was not" : undefined)
     const { broken } = run(quiet, { properties: [early] })
-    expect(broken?.property).toBe("the core phase is long")
+    expect(broken?.says).toBe("the core phase is long")
     const small = reduce(quiet, broken!, { properties: [early] }, Infinity)
     expect(small.repeats).toBe(true)
     expect(recorded(small.input, broken!, { properties: [early] }, () => {}).broken?.message).toBe("it was not")
@@ -155,11 +155,11 @@ describe("a failure", () => {
     })
     const both: Options = { properties: [busy(100_000), late] }
     const { broken } = run(quiet, both)
-    expect([broken?.property, healedAt(quiet, both) > 60_000]).toEqual(["the core phase is short", true])
+    expect([broken?.says, healedAt(quiet, both) > 60_000]).toEqual(["the core phase is short", true])
     expect(run(quiet, { properties: [late] }).broken).toBeUndefined()
     const small = reduce(quiet, broken!, both, Infinity)
     expect(small.repeats).toBe(true)
-    expect(recorded(small.input, broken!, both, () => {}).broken?.property).toBe("the core phase is short")
+    expect(recorded(small.input, broken!, both, () => {}).broken?.says).toBe("the core phase is short")
   })
 })
 
@@ -218,9 +218,9 @@ describe("a campaign", () => {
     const summary = await campaign({ ...options, properties: [seldom], each: ({ run: n }) => ran.push(n) })
     expect(ran).toEqual([0, 1, 2, 3, 4, 5, 6, 7])
     const [failure, ...others] = summary.failures
-    expect([others, verdictOf(summary), failure!.broken.property]).toEqual([[], "safety", "no pod is ever deleted"])
+    expect([others, verdictOf(summary), failure!.broken.says]).toEqual([[], "safety", "no pod is ever deleted"])
     expect(failure!.count).toBeGreaterThan(1)
-    expect(run(failure!.input, { properties: [seldom] }).broken?.property).toBe("no pod is ever deleted")
+    expect(run(failure!.input, { properties: [seldom] }).broken?.says).toBe("no pod is ever deleted")
   })
 
   const endless = { ...short(0), safety_ms: 1e9, operations: [], faults: [] }

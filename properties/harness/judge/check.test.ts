@@ -14,10 +14,10 @@ afterAll(() => scratch.remove())
 
 const broken = ({ unknownCharts, verdicts }: Judged): ReadonlyArray<string> => [
   ...unknownCharts.map(({ message }) => message),
-  ...verdicts.flatMap(({ breach, name }) => breach === undefined ? [] : [`${name}: ${breach.where} ${breach.message}`])
+  ...verdicts.flatMap(({ breach, id }) => breach === undefined ? [] : [`${id}: ${breach.where} ${breach.message}`])
 ]
 const met = ({ verdicts }: Judged, isChart: boolean): ReadonlyArray<string> => verdicts.flatMap(
-  ({ kind, name, times }) => times > 0 && (kind === "chart") === isChart ? [name] : [])
+  ({ id, kind, times }) => times > 0 && (kind === "chart") === isChart ? [id] : [])
 
 const write = (name, lines) => scratch.write(lines, name)
 
@@ -109,8 +109,7 @@ describe("a real Kubernetes", () => {
     for (const file of ofRecordedRuns) {
       const judged = await judgeFiles([realFile(file.replace(".audit.log.gz", ".ndjson.gz")), realFile(file)])
       expect(broken(judged)).toEqual([])
-      expect(met(judged, false)).toContain(
-        "a pod that has a node is removed at once only when it has ended or somebody forced it")
+      expect(met(judged, false)).toContain("pod.immediate-removal-justified")
     }
   })
   it("holds wherever a recording starts", async () => {
@@ -128,13 +127,13 @@ describe("a real Kubernetes", () => {
     for (const file of recordings) {
       const judged = await judgeFiles(asWatches(linesIn(realFile(file)), "real"))
       expect([file, broken(judged)]).toEqual([file, []])
-      expect(judged.verdicts.find(({ name }) => name === "a pod is bound at most once")?.times).toBeGreaterThan(0)
+      expect(judged.verdicts.find(({ id }) => id === "pod.bound-once")?.times).toBeGreaterThan(0)
     }
   })
   it("is checked with its own flags", async () => {
-    const name = "a node without heartbeats becomes Unknown"
+    const id = "node-lifecycle.silent-node-marked-unknown"
     const of = async (flags: ReadonlyArray<string>) => (await judgeFiles([realFile("chaos-1.ndjson.gz")], { flags }))
-      .verdicts.find((one) => one.name === name)
+      .verdicts.find((one) => one.id === id)
     expect(await of([])).toMatchObject({ verdict: "held" })
     await expect(of(["kube-controller-manager.node-monitor-period=x"])).rejects.toThrow("a duration such as 12s")
   })

@@ -38,7 +38,7 @@ const lacksInternalEvents = ({ unmetNeed }: Verdict): boolean =>
 
 const claimOf = (verdict: Verdict, { only = [], properties = [] }: Choice): Claim => {
   const { id, kind, reason, says, times, whyUnexercised } = verdict
-  const own = properties.find((property) => (property.id ?? property.name) === id)
+  const own = properties.find((property) => property.id === id)
   const isInternal = own === undefined && !only.includes(id) && lacksInternalEvents(verdict)
   return {
     id,

@@ -12,27 +12,27 @@ import { formatVersion } from "#traces/format.ts"
 export type JudgedTrace = StoredTrace & Timeline
 
 /** The first violation of one property or chart. */
-export type FirstViolation = Breach & Pick<Verdict, "id" | "says" | "name" | "invariants">
+export type FirstViolation = Breach & Pick<Verdict, "id" | "says" | "invariants">
 
 /** In the order of the input, so the first is the one that decides `judge`'s exit code. */
 export const firstViolations = ({ unknownCharts, verdicts }: Judged): ReadonlyArray<FirstViolation> => [
   ...unknownCharts.map((breach) => {
     const id = breach.chart ?? "unknown-chart"
-    return { ...breach, id, name: id, says: conformsTo(id), invariants: [] }
+    return { ...breach, id, says: conformsTo(id), invariants: [] }
   }),
-  ...verdicts.flatMap(({ breach, id, invariants, name, says }) =>
-    breach === undefined ? [] : [{ ...breach, id, says, name, invariants }])
+  ...verdicts.flatMap(({ breach, id, invariants, says }) =>
+    breach === undefined ? [] : [{ ...breach, id, says, invariants }])
 ].sort((a, b) => (a.seq ?? Number.MAX_SAFE_INTEGER) - (b.seq ?? Number.MAX_SAFE_INTEGER))
 
 const brokeOf = (
-  { id, invariants, kind, message, name, objects, obligation, says, seq }: FirstViolation, excerpt: Excerpt,
+  { id, invariants, kind, message, objects, obligation, says, seq }: FirstViolation, excerpt: Excerpt,
   start_ms: number
 ): NonNullable<StoredTrace["header"]["broke"]> => {
   const at = excerpt.seqOf(seq) ?? (obligation === undefined ? excerpt.lastOfObject : undefined)
   const { seq: opened, ...owed } = obligation ?? { entity: "", since_ms: 0 }
   const openedAt = excerpt.seqOf(opened)
   return {
-    kind, id, says, property: name, invariants, ...objects && { objects }, ...at !== undefined && { seq: at },
+    kind, id, says, invariants, ...objects && { objects }, ...at !== undefined && { seq: at },
     message: message.replace(/(?<=\bevent )\d+/g, (number) => String(excerpt.seqOf(Number(number)) ?? number)),
     ...obligation !== undefined &&
       { obligation: { ...owed, since_ms: owed.since_ms - start_ms, ...openedAt !== undefined && { seq: openedAt } } }

@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
 import { nearestHint } from "#properties/framework/nearest-name.ts"
-import { identified, type UserProperty } from "#properties/framework/property.ts"
+import { identified, type Property } from "#properties/framework/property.ts"
 import * as option from "#properties/harness/cli/library/options.ts"
 import * as whole from "#properties/harness/engine/campaign/arbitrary.ts"
 import { isBuiltIn } from "#properties/harness/engine/check/built-in.ts"
@@ -31,7 +31,7 @@ const checkFastCheck = (): void =>
 
 export interface RunInputOptions extends generators.Options {
   /** Most inputs are then scenarios that are generated for these properties. The other options apply to the rest. */
-  readonly for?: ReadonlyArray<UserProperty>
+  readonly for?: ReadonlyArray<Property>
 }
 
 const runInputOptions: option.OptionTypes<RunInputOptions> = {

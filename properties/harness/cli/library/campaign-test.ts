@@ -1,7 +1,7 @@
 /** The library's `check()`: runs a campaign inside a user's test, and throws unless it holds. */
 import { fileURLToPath } from "node:url"
 import type * as fc from "fast-check"
-import type { Property, UserProperty } from "#properties/framework/property.ts"
+import type { Property } from "#properties/framework/property.ts"
 import { campaignFlags } from "#properties/harness/engine/campaign/mode/flags.ts"
 import { campaignReport } from "#properties/harness/engine/campaign/mode/report.ts"
 import { type Campaign, readShares } from "#properties/harness/engine/campaign/mode/results.ts"
@@ -25,7 +25,7 @@ import { withTemporaryDirectory } from "#properties/harness/engine/processes/tem
 
 export interface CheckOptions {
   /** Checked beside the built-in ones: an array, or the path or URL of a module that exports them. */
-  readonly properties?: ReadonlyArray<UserProperty> | string | URL
+  readonly properties?: ReadonlyArray<Property> | string | URL
   /** Generates the input of each run (default: Plimsoll's generators, which coverage guides). */
   readonly inputs?: fc.Arbitrary<RunInput>
   /** The number of runs of the search (default: the command's budget), and of the generated runs after it (10). */

@@ -14,7 +14,7 @@ import * as option from "#properties/harness/cli/library/options.ts"
 import { noException, stepsValid } from "#properties/harness/cli/library/controller/properties.ts"
 import type { Broken, Options } from "#properties/harness/engine/run.ts"
 import { pinned } from "#properties/harness/engine/shrink/counterexample.ts"
-import { identified, type UserProperty } from "#properties/framework/property.ts"
+import { identified, type Property } from "#properties/framework/property.ts"
 
 export { defineController } from "#impl/controller/custom/definition.ts"
 export type { Controller, ReconcileContext, ReconcileResult } from "#impl/controller/custom/definition.ts"
@@ -71,7 +71,7 @@ const explained = (input: RunInput, broken: Broken, options: Options, out: strin
  * and throws. Each smaller failure overwrites the trace, so the file ends as that of the counterexample.
  */
 export const controllerHolds = (
-  controllers: Controller | ReadonlyArray<Controller>, given: ReadonlyArray<UserProperty>,
+  controllers: Controller | ReadonlyArray<Controller>, given: ReadonlyArray<Property>,
   holdsOptions: HoldsOptions = {}
 ): (input: RunInput) => void => {
   option.validateValue("controllerHolds()", "the second argument", given, option.propertyList)

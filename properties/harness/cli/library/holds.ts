@@ -1,6 +1,6 @@
 /** Predicates for fast-check that run the cluster on an input. */
 import * as fc from "fast-check"
-import { identified, type UserProperty } from "#properties/framework/property.ts"
+import { identified, type Property } from "#properties/framework/property.ts"
 import * as option from "#properties/harness/cli/library/options.ts"
 import { Inconclusive, Violated } from "#properties/harness/cli/library/verdict-errors.ts"
 import { mistakeName } from "#properties/harness/engine/callbacks/guard.ts"
@@ -57,10 +57,7 @@ const holdsOptions: option.OptionTypes<HoldsOptions> = {
 }
 
 /** A predicate for fast-check: runs the cluster, and throws Violated or Inconclusive unless the properties hold. */
-export const holds = (
-  properties: ReadonlyArray<UserProperty>,
-  options: HoldsOptions = {}
-): ((input: RunInput) => void) => {
+export const holds = (properties: ReadonlyArray<Property>, options: HoldsOptions = {}): ((input: RunInput) => void) => {
   option.validateValue("holds()", "the first argument", properties, option.propertyList)
   option.validateOptions("holds()", options, holdsOptions)
   const checked = properties.map(identified)

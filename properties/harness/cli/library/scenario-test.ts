@@ -7,7 +7,7 @@ import { type Played, playScenario } from "#properties/harness/manifests/run-sce
 import { type Located, parseDocuments } from "#properties/harness/engine/files/documents.ts"
 import { type Scenario, scenarioDocument } from "#properties/harness/manifests/scenario.ts"
 import type { ScenarioObject } from "#properties/harness/manifests/scenario/schema.ts"
-import type { UserProperty } from "#properties/framework/property.ts"
+import type { Property } from "#properties/framework/property.ts"
 import { scenarioReport } from "#properties/harness/manifests/run-scenario/report.ts"
 import { unexercisedIds } from "#properties/harness/engine/report/claims.ts"
 import { OutputDirectory } from "#properties/harness/engine/report/output-directory.ts"
@@ -22,7 +22,7 @@ export interface ScenarioOptions {
   /** The number of runs, each with the next seed (default: 1). */
   readonly seeds?: number
   /** Checked beside the scenario's own. */
-  readonly properties?: ReadonlyArray<UserProperty>
+  readonly properties?: ReadonlyArray<Property>
   /** Also check Kubernetes' own properties and the charts. */
   readonly allProperties?: boolean
   /** Keep the values of Secrets instead of stand-ins (default: false). */

@@ -54,9 +54,9 @@ export interface Search {
 /** Whether the catalogue names the violated property or chart for the bug. */
 export const isNamed = ({ charts = [], names }: Bug, broken: Broken): boolean =>
   names.some((name) => typeof name === "number" ? broken.invariants.includes(name) : broken.id === name)
-  || charts.some((prefix) => broken.property.startsWith(prefix))
+  || (broken.kind === "conformance" && charts.some((prefix) => broken.id.startsWith(prefix)))
 
-const alarmOf = (number: number, { kind, property }: Broken): Alarm => ({ run: number, broke: `${kind} ${property}` })
+const alarmOf = (number: number, { id, kind }: Broken): Alarm => ({ run: number, broke: `${kind} ${id}` })
 
 export interface SearchPlan {
   /** The campaign, with the bug planted in all its runs. */

@@ -30,7 +30,7 @@ describe("a planted bug", () => {
         found = namedIn(bug, { ...input, seed }, judging().options, () => true) ?? found
       }
     }
-    expect(found === undefined ? "nothing broke" : isNamed(bug, found) ? "named" : found.property).toBe("named")
+    expect(found === undefined ? "nothing broke" : isNamed(bug, found) ? "named" : found.id).toBe("named")
     expect(brokenWith(seed)?.message).toBeUndefined()
   })
 })

@@ -47,8 +47,8 @@ describe("runInput", () => {
     const details = fc.check(property, { seed: 8, numRuns: 50, interruptAfterTimeLimit: 60_000 })
     const [small] = details.counterexample as [RunInput]
     const said = String(details.errorInstance)
-    const name = [late, manyCreations].map((one) => one.name).find((one) => said.includes(one))!
-    expect(() => holds([late, manyCreations].filter((one) => one.name === name))(structuredClone(small))).toThrow(name)
+    const id = [late, manyCreations].map((one) => one.id).find((one) => said.includes(one))!
+    expect(() => holds([late, manyCreations].filter((one) => one.id === id))(structuredClone(small))).toThrow(id)
   })
 
   it("shrinks with a user's own predicate", () => {

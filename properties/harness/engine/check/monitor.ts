@@ -98,13 +98,12 @@ export const firstObligation = ({ cases, open }: Monitor): number => {
 }
 
 export const brokenOf = (kind: Broken["kind"], property: Property, violation: Violation, at_ms: number): Broken => {
-  const { id, invariants, name, says } = property
+  const { id, invariants, says } = property
   const { actor, diagnosis, differing, expected = says, field, found, mismatches, objects = [] } = violation
   return {
     kind,
     id,
     says,
-    property: name,
     invariants,
     objects,
     ...(actor === undefined ? {} : { actor }),

@@ -37,7 +37,7 @@ describe("monitors", () => {
     const monitors = new Monitors([once])
     expect(monitors.onEvent([line(0, 1, "process.started", "a"), line(1, 2, "process.stopped", "a")])).toEqual([])
     expect(monitors.onEvent([line(2, 3, "process.started", "a"), line(3, 4, "process.started", "a")])).toMatchObject([{
-      kind: "safety", property: "a process starts once", invariants: [1], message: "a again", at_ms: 3, line: { seq: 2 }
+      kind: "safety", says: "a process starts once", invariants: [1], message: "a again", at_ms: 3, line: { seq: 2 }
     }])
     expect(monitors.onEvent([line(4, 5, "process.started", "a")])).toEqual([])
   })
@@ -49,7 +49,7 @@ describe("monitors", () => {
       never("no")
     ])
     const said = monitors.onEvent([line(0, 1, "process.started", "a"), line(1, 2, "process.stopped", "a")])
-    expect(said.map(({ property, line: { seq } }) => [property, seq])).toEqual([
+    expect(said.map(({ id, line: { seq } }) => [id, seq])).toEqual([
       ["nothing happens", 0], ["nothing is", 0], ["no", 0], ["nothing stops", 1]
     ])
   })
@@ -60,7 +60,7 @@ describe("monitors", () => {
       return undefined
     })
     const [broken] = new Monitors([fails]).onEvent([0, 1, 2].map((seq) => line(seq, seq, "process.started", "a")))
-    expect(broken).toMatchObject({ kind: "crash", property: "a monitor failed", line: { seq: 1 } })
+    expect(broken).toMatchObject({ kind: "crash", id: "plimsoll.monitor-threw", line: { seq: 1 } })
     expect(broken!.message).toContain("test.can-count: Error: two?")
   })
 
@@ -68,7 +68,7 @@ describe("monitors", () => {
     const monitors = new Monitors([stops()])
     monitors.onEvent([line(0, 10, "process.started", "a")])
     expect([hasOpen(monitors), monitors.overdue(499, 400, "healed")]).toEqual([true, undefined])
-    expect(monitors.overdue(500, 400, "healed")).toMatchObject({ kind: "liveness", property: "what starts stops" })
+    expect(monitors.overdue(500, 400, "healed")).toMatchObject({ kind: "liveness", says: "what starts stops" })
     monitors.onEvent([line(1, 450, "process.stopped", "a")])
     expect([hasOpen(monitors), monitors.overdue(900, 400, "healed")]).toEqual([false, undefined])
   })
@@ -88,7 +88,7 @@ describe("monitors", () => {
       sometimes("test.something-stops", "something stops", () => ({ event }) => event.type === "process.stopped")
     ])
     expect(monitors.firstViolationAtQuiescence(5))
-      .toMatchObject({ kind: "liveness", property: "calm", message: "not yet" })
+      .toMatchObject({ kind: "liveness", says: "calm", message: "not yet" })
     text = undefined
     expect(monitors.firstViolationAtQuiescence(6)).toBeUndefined()
     monitors.onEvent([line(0, 1, "process.started", "a")])

@@ -2,7 +2,7 @@
 import { charts } from "#model/cluster.ts"
 import { storedId } from "#properties/harness/engine/check/stored-id.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { identified, type Property, type UserProperty } from "#properties/framework/property.ts"
+import { identified, type Property } from "#properties/framework/property.ts"
 
 /** Each entry is the id of a property or chart, or a prefix with a final `*`. */
 export interface Filter {
@@ -11,7 +11,7 @@ export interface Filter {
 }
 export interface Choice extends Filter {
   /** The user's properties, checked beside the built-in ones. */
-  readonly properties?: ReadonlyArray<UserProperty> | undefined
+  readonly properties?: ReadonlyArray<Property> | undefined
 }
 
 export interface Selection {

@@ -31,8 +31,6 @@ export interface Broken {
   readonly id: string
   /** The property's current sentence. */
   readonly says: string
-  /** The property's `name`; for conformance the chart. Programs written against release 0.1.0 read this. */
-  readonly property: string
   readonly invariants: ReadonlyArray<number>
   /** The API objects concerned, the subject first. Empty if it is about a process, a machine or the whole cluster. */
   readonly objects: ReadonlyArray<ObjectRef>
@@ -82,7 +80,7 @@ export const chartViolation = (
   const objects = obligation === undefined ? objectsAt(store, line)
     : refsOf([objectOfInstance(store, { chart, entity: obligation.entity })])
   return {
-    kind: "conformance", id: chart, says, property: chart, invariants: [], objects, expected: says, found: message,
+    kind: "conformance", id: chart, says, invariants: [], objects, expected: says, found: message,
     message, at_ms: line.at_ms, line, ...(actor === undefined ? {} : { actor }),
     ...(obligation === undefined ? {} : { obligation })
   }

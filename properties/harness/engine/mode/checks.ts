@@ -72,7 +72,7 @@ export const headerOf = (input: RunInput, broken: Broken | undefined, about: Abo
     plimsoll: "trace", format: formatVersion, version, simulator: simulatorVersion, ...about,
     ...(broken === undefined ? {} : {
       broke: {
-        kind: broken.kind, id: broken.id, says: broken.says, property: broken.property, invariants: broken.invariants,
+        kind: broken.kind, id: broken.id, says: broken.says, invariants: broken.invariants,
         message: firstLine(broken.message), objects: broken.objects,
         ...(broken.thrownBy === undefined ? {} : { thrownBy: broken.thrownBy }),
         ...(broken.reads === undefined ? {} : { reads: broken.reads }),

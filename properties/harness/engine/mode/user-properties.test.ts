@@ -39,7 +39,9 @@ describe("--properties", () => {
     ["export const n = 1", "exports no property"],
     ['export const p = { id: "a.b", says: "x", each: "pods" }', "p is no property"],
     ['export const p = always({ id: "a.b", says: "x", each: "pod", check: () => true })', 'names "pod"'],
-    ['export const p = { kind: "always", name: "x", make: () => { throw new Error("no") } }', "cannot be started: no"]
+    ['export const p = { kind: "always", name: "x", make: () => () => {} }', 'has no "id"'],
+    ['export const p = { kind: "always", id: "a.b", says: "x", make: () => { throw new Error("no") } }',
+      "cannot be started: no"]
   ])("reports the mistake in %s", async (text, expected) => {
     await expect(loadChoice({ properties: moduleOf(text) })).rejects.toThrow(expected)
   })

@@ -10,7 +10,7 @@ import { commandText } from "#properties/harness/engine/report/command-text.ts"
 import { BadInput } from "#properties/harness/engine/report/outcome.ts"
 import type { Finding } from "#properties/harness/engine/report/report.ts"
 import { History } from "#properties/framework/history.ts"
-import { identified, type Property, type UserProperty } from "#properties/framework/property.ts"
+import { identified, type Property } from "#properties/framework/property.ts"
 import { needsOf } from "#properties/framework/required-events.ts"
 
 /** The values of the flags. */
@@ -23,11 +23,11 @@ export interface ChoiceFlags extends Filter {
 const kinds: ReadonlyArray<unknown> = ["always", "leadsTo", "eventually", "sometimes"]
 
 /** Also true for a property with a mistake, so that it is reported and not ignored. */
-const isMeantAsProperty = (value: unknown): value is UserProperty =>
+const isMeantAsProperty = (value: unknown): value is Property =>
   typeof value === "object" && value !== null && ("make" in value || "says" in value || "each" in value)
 
 /** Throws BadInput, whose message begins with `where`. */
-export const validated = (given: UserProperty, where: string): Property => {
+export const validated = (given: Property, where: string): Property => {
   const property = identified({ ...given, invariants: given.invariants ?? [] })
   const fail = (what: string): never => {
     throw new BadInput({ message: `${where} ${what}` })
@@ -35,7 +35,8 @@ export const validated = (given: UserProperty, where: string): Property => {
   if (!kinds.includes(property.kind) || typeof property.make !== "function") {
     fail("is no property: pass it to always(), leadsTo(), eventually() or sometimes()")
   }
-  if (typeof property.id !== "string") fail('has neither "id" nor "name"')
+  if (typeof property.id !== "string") fail('has no "id"')
+  if (typeof property.says !== "string") fail('has no "says"')
   const mistake = property.assume === undefined ? undefined : mistakeIn(property.assume)
   if (mistake !== undefined) fail(`cannot be checked: ${mistake}`)
   try {
@@ -44,15 +45,15 @@ export const validated = (given: UserProperty, where: string): Property => {
   } catch (error) {
     fail(`cannot be started: ${error instanceof Error ? error.message : String(error)}`)
   }
-  return withGuardedMonitor({ ...property, name: property.name ?? property.says })
+  return withGuardedMonitor(property)
 }
 
 const nesting_max = 4
 
 /** The properties inside an object, a Map or a Set. Its other values are the user's own data, whatever their keys. */
-const nestedIn = (value: unknown, depth = 0): ReadonlyArray<UserProperty> => {
+const nestedIn = (value: unknown, depth = 0): ReadonlyArray<Property> => {
   if (typeof value !== "object" || value === null || depth > nesting_max) return []
-  if ("make" in value && "kind" in value && kinds.includes(value.kind)) return [value as UserProperty]
+  if ("make" in value && "kind" in value && kinds.includes(value.kind)) return [value as Property]
   const items = value instanceof Map || value instanceof Set ? [...value.values()] : Object.values(value)
   return items.flatMap((item) => nestedIn(item, depth + 1))
 }

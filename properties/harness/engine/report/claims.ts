@@ -2,7 +2,7 @@
 import { type CaseCounts, Cases, unexercisedReason } from "#properties/harness/engine/check/cases.ts"
 import { total } from "#properties/harness/engine/counts.ts"
 import type { Claim, Finding } from "#properties/harness/engine/report/report.ts"
-import type { Property, UserProperty } from "#properties/framework/property.ts"
+import type { Property } from "#properties/framework/property.ts"
 import type { Script } from "#model/events/steps.ts"
 import type { Choice } from "#properties/harness/engine/check/selection.ts"
 
@@ -26,8 +26,8 @@ export const reasonOf = ({ exempted, isRequested, kind, premises = 0, reason }: 
   return isRequested ? unexercisedReason({ premises, exempted }) : "the premise was never true"
 }
 
-export const idsOf = (properties: ReadonlyArray<UserProperty> = []): ReadonlySet<string> =>
-  new Set(properties.map((property) => property.id ?? property.name))
+export const idsOf = (properties: ReadonlyArray<Property> = []): ReadonlySet<string> =>
+  new Set(properties.map((property) => property.id))
 
 /** `requested` has the ids of the properties that the user wrote or named. */
 export const claimsOf = (

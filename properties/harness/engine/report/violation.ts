@@ -6,15 +6,15 @@ import { coloured } from "#properties/harness/engine/report/terminal.ts"
 import { internalFailures } from "#properties/harness/engine/check/internal-failures.ts"
 import { type Broken, conformsTo, violationHeadings } from "#properties/harness/engine/check/violation.ts"
 
-type Stored = Pick<Broken, "id" | "kind"> & Partial<Pick<Broken, "property" | "says">>
+/** The oldest files have the property's sentence in `property`, and no `says`. */
+type Stored = Pick<Broken, "id" | "kind"> & { readonly property?: string; readonly says?: string }
 
-const currentWording: ReadonlyMap<string, { readonly name: string; readonly says: string }> = new Map([
-  ...properties.map(({ id, name, says }) => [id, { name, says }] as const), ...Object.entries(internalFailures)])
+const currentWording: ReadonlyMap<string, { readonly says: string }> = new Map([
+  ...properties.map(({ id, says }) => [id, { says }] as const), ...Object.entries(internalFailures)])
 
 /** This version's wording of a stored violation; the stored wording if this version does not know the id. */
-export const describeViolation = ({ id, kind, property, says }: Stored): Pick<Broken, "id" | "property" | "says"> => ({
-  id, property: property ?? currentWording.get(id)?.name ?? id,
-  says: currentWording.get(id)?.says ?? (kind === "conformance" ? conformsTo(id) : says ?? property ?? id)
+export const describeViolation = ({ id, kind, property, says }: Stored): Pick<Broken, "id" | "says"> => ({
+  id, says: currentWording.get(id)?.says ?? (kind === "conformance" ? conformsTo(id) : says ?? property ?? id)
 })
 
 const labelled = (label: string, lines: ReadonlyArray<string>): ReadonlyArray<string> =>

@@ -20,7 +20,7 @@ describe("regressions", () => {
     expect(isKnown ? undefined : `there is no property ${broke.id}`).toBeUndefined()
     const sights = new ExpectedEvents(reaches)
     const { broken, undecided } = run(decodeRunInput(input), { ...options, record: (line) => sights.onEvent(line) })
-    expect(broken === undefined ? undefined : `${broken.property}: ${broken.message}`).toBeUndefined()
+    expect(broken === undefined ? undefined : `${broken.id}: ${broken.message}`).toBeUndefined()
     expect(undecided).toEqual([])
     expect(sights.missing).toBeUndefined()
   })

@@ -2,7 +2,6 @@
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { recordsIn } from "#properties/harness/engine/files/records.ts"
 import { readText } from "#properties/harness/engine/files/text.ts"
-import { watchOrder } from "#properties/harness/judge/read/streams.ts"
 import { storedId } from "#properties/harness/engine/check/stored-id.ts"
 import { whyNoCondition } from "#properties/harness/engine/check/causes.ts"
 import type { Property } from "#properties/framework/property.ts"
@@ -35,7 +34,7 @@ export const readAllowances = (
       throw new BadInput({ message: `${where}: the entry has no "${field}"; --allow takes a list of entries such as ` +
         "{property: pod.pod, object: pods shop/web-1, reason: known defect}" })
     }) as [string, string, string]
-    const property = ids.has(rawId) ? rawId : rawId === watchOrder.name ? watchOrder.id : storedId({ property: rawId })
+    const property = ids.has(rawId) ? rawId : storedId({ property: rawId })
     if (entry["condition"] !== undefined) {
       const condition = String(entry["condition"])
       const problem = whyNoCondition(properties, property, condition)

@@ -58,7 +58,7 @@ export const chartVerdict = (
   findings: Findings,
   metNeeds: ReadonlySet<Need>
 ): Verdict => {
-  const about = { id: name, says: conformsTo(name), name, kind: "chart", invariants: [] } as const
+  const about = { id: name, says: conformsTo(name), kind: "chart", invariants: [] } as const
   if (findings.times > 0 || !findings.isEmpty) return { ...about, ...findings.result }
   const unmet = needsOfChart(chart).filter((need) => !metNeeds.has(need))
   return { ...about, times: 0, verdict: "not judged", ...skipFor(unmet) }
@@ -97,8 +97,8 @@ const doubtOf = (
 }
 
 export const propertyVerdict = (property: Property, evidence: Evidence): Verdict => {
-  const { id, invariants, kind, name, says } = property
-  const skipped = { id, says, name, kind, invariants, times: 0, verdict: "not judged" } as const
+  const { id, invariants, kind, says } = property
+  const skipped = { id, says, kind, invariants, times: 0, verdict: "not judged" } as const
   const unmet = unmetNeedsOf(property, evidence)
   if (unmet.length > 0) return { ...skipped, ...skipFor(unmet) }
 

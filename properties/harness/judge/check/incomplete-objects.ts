@@ -16,7 +16,7 @@ import { displayName } from "#properties/harness/judge/read/resource.ts"
 import { withCompleteObjects } from "#properties/harness/judge/read/zero-values.ts"
 
 const says = "the API server returns each object with the fields that it must set, and without null for an absent one"
-export const objectComplete = { id: "api-server.object-complete", says, name: says }
+export const objectComplete = { id: "api-server.object-complete", says }
 
 interface Fault {
   readonly field: string

@@ -39,8 +39,6 @@ export interface Identity {
   /** Stable. The id of a chart is its name. */
   readonly id: string
   readonly says: string
-  /** The sentence of release 0.1.0, or the name of the chart. */
-  readonly name: string
 }
 
 export interface Verdict extends Identity {

@@ -9,8 +9,7 @@ import { type ObjectRef, refOf } from "#properties/framework/object-ref.ts"
 
 export const watchOrder = {
   id: "watch.events-in-order",
-  says: "a watch delivers each change once, in order of revision, and only for objects that it has listed or added",
-  name: "a watch tells each change once, in order, and of whom it has told"
+  says: "a watch delivers each change once, in order of revision, and only for objects that it has listed or added"
 }
 
 export interface StreamBreach {

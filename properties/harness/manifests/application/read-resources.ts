@@ -3,7 +3,7 @@
  * something reads them.
  */
 import type { Script } from "#model/events/steps.ts"
-import { identified, type Property, type UserProperty } from "#properties/framework/property.ts"
+import { identified, type Property } from "#properties/framework/property.ts"
 import { needsOf } from "#properties/framework/required-events.ts"
 import { isBuiltIn } from "#properties/harness/engine/check/built-in.ts"
 import { codeOf } from "#properties/harness/engine/check/users/unwritten.ts"
@@ -65,7 +65,7 @@ const resourcesOf = (property: Property): ReadonlyArray<string> => [
 ]
 
 /** Returns the same input if neither its script nor a property reads such a resource. */
-export const withReadResources = (input: RunInput, properties: ReadonlyArray<UserProperty> = []): RunInput => {
+export const withReadResources = (input: RunInput, properties: ReadonlyArray<Property> = []): RunInput => {
   const { script, topology } = input
   const read = new Set<string>([
     ...(script === undefined ? [] : selectedResources(script)),

@@ -141,9 +141,9 @@ const furtherViolations = (
   const reported = found.find(({ id }) => id === first?.id)
   if (reported === undefined) return []
   return others.map(({ diagnosis, field, id, message, subject }) => {
-    const { name, says } = checked.get(id)!
+    const { says } = checked.get(id)!
     const text = `${subject}: ${message}`
-    return { kind: "liveness", id, says, property: name, invariants: [], objects: [refOfText(subject)],
+    return { kind: "liveness", id, says, invariants: [], objects: [refOfText(subject)],
       ...field && { field }, diagnosis, expected: says, found: text, message: text, at_ms: reported.at_ms }
   })
 }

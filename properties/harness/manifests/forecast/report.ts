@@ -122,7 +122,6 @@ const findingFor = (result: Result, context: ModeContext): Finding => {
     kind: kind === "always" ? "safety" : "liveness",
     id,
     says,
-    property: says,
     invariants: [],
     objects,
     expected: says,

@@ -20,7 +20,7 @@ import { blameUser, loadChoice } from "#properties/harness/engine/mode/user-prop
 import type { Options } from "#properties/harness/engine/run.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 import type { Scenario } from "#properties/harness/manifests/scenario.ts"
-import type { Property, UserProperty } from "#properties/framework/property.ts"
+import type { Property } from "#properties/framework/property.ts"
 import { commandText } from "#properties/harness/engine/report/command-text.ts"
 import { idsOf, requestedIn } from "#properties/harness/engine/report/claims.ts"
 import { type OutputDirectory, writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
@@ -40,7 +40,7 @@ export interface PlayOptions {
   readonly seed?: number | undefined
   readonly seeds: number
   readonly out: OutputDirectory
-  readonly properties?: ReadonlyArray<UserProperty> | undefined
+  readonly properties?: ReadonlyArray<Property> | undefined
   /** Stops the run in progress, which is then undecided. */
   readonly signal?: AbortSignal
   readonly progress?: (done: number, text: string) => void
@@ -74,7 +74,7 @@ export interface Played {
   readonly wall_ms: number
 }
 
-const choiceOf = async ({ filter, modules }: Scenario, given: ReadonlyArray<UserProperty> = []): Promise<Choice> => {
+const choiceOf = async ({ filter, modules }: Scenario, given: ReadonlyArray<Property> = []): Promise<Choice> => {
   const loaded = await Promise.all(modules.map((properties) => loadChoice({ properties })))
   return { ...await loadChoice(filter), properties: [...loaded.flatMap(({ properties = [] }) => properties), ...given] }
 }

@@ -21,7 +21,6 @@ export const brokenIn = ({ lines, monitor, violating }: Simulation, id: string):
     kind: claimKindOf(property) === "leadsTo" ? "liveness" : "safety",
     id,
     says,
-    property: says,
     invariants: [],
     objects: object === undefined ? [] : [{ ...object, kind: object.kind.split(".")[0]! }],
     expected: says,

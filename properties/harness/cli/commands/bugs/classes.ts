@@ -50,9 +50,9 @@ export const searchClasses = ({ findSeconds, json, markdown, only, seed }: Class
       const property = broken === undefined ? "**not found**" : `\`${broken.id}\``
       saveClassRow(markdown, defect, [property, String(runs), seconds.toFixed(0)])
     }
-    return { ...description, runs, seconds, broke: broken?.property, id: broken?.id, says: broken?.says }
+    return { ...description, runs, seconds, id: broken?.id, says: broken?.says }
   })
-  const found = results.filter(({ broke }) => broke !== undefined).length
+  const found = results.filter(({ id }) => id !== undefined).length
   const isComplete = found === results.length
   console.log(json ? JSON.stringify(results)
     : `\n${coloured(isComplete ? "held" : "safety", `${found} of ${plural(results.length, "defect")} found`)}`)

@@ -1,7 +1,7 @@
 /** Reads the options of `Cluster.layer`, which are the settings of a scenario, and opens the session. */
 import { fileURLToPath } from "node:url"
 import { builtInResources } from "#model/kinds/catalogue.ts"
-import type { UserProperty } from "#properties/framework/property.ts"
+import type { Property } from "#properties/framework/property.ts"
 import { Session } from "#properties/harness/cli/library/effect/session.ts"
 import * as option from "#properties/harness/cli/library/options.ts"
 import { plainData } from "#properties/harness/cli/library/scenario-test.ts"
@@ -27,7 +27,7 @@ export interface LayerOptions extends Omit<typeof Settings.Type, Replaced | (typ
   /** A cluster description, or its path (default: 6 nodes in 3 zones). */
   readonly cluster?: NonNullable<(typeof Settings.Type)["cluster"]> | URL
   /** Checked beside the built-in ones: an array, or the path or URL of a module or of a file of expectations. */
-  readonly properties?: ReadonlyArray<UserProperty> | string | URL
+  readonly properties?: ReadonlyArray<Property> | string | URL
   /** The directory for the trace of a violation (default: "plimsoll-out"). */
   readonly out?: string | URL
   /** Also write the trace of the run to this file, whether the test passes or fails. */

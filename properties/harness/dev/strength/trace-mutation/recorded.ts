@@ -80,7 +80,7 @@ export const rejected = (
     [...checker.verdicts(metNeeds), ...ofStreams(facts.streams)].filter(({ verdict }) => verdict === "broken")
   const [first] = broken.toSorted((a, b) => (a.kind === "chart" ? 0 : 1) - (b.kind === "chart" ? 0 : 1))
   if (first === undefined) return undefined
-  return { by: first.kind === "chart" ? "charts" : "promises", message: `${first.name}: ${first.breach!.message}` }
+  return { by: first.kind === "chart" ? "charts" : "promises", message: `${first.id}: ${first.breach!.message}` }
 }
 type Judging = { readonly charts: Options["charts"]; readonly properties: Options["properties"] }
 

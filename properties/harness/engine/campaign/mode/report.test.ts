@@ -46,7 +46,7 @@ describe("a failure", () => {
     const { file, out, stdout } = await published({ properties: [noDeletion] }, 60)
     expect(stdout).toMatch(/run \d+ of seed 5, and \d+ more runs?\n +Shrunk +operations \d+ → [12],/)
     const { header, lines } = readTrace(file)
-    expect([header.broke?.property, lines.at(-1).event.type]).toEqual(["no pod is ever deleted", "object.deleted"])
+    expect([header.broke?.says, lines.at(-1).event.type]).toEqual(["no pod is ever deleted", "object.deleted"])
     expect(stdout).toContain(`Page       ${join(out, "test.no-deletion.html")}\n`)
     expect(stdout).toContain(`Index        ${join(out, "index.html")}\n`)
     expect(campaignDataIn(join(out, "index.html")).failures).toMatchObject([
@@ -73,10 +73,6 @@ describe("a failure", () => {
     expect(campaignDataIn(join(out, "index.plimsoll.html")).failures[0].trace.page).toBeUndefined()
     expect(stdout).toContain(`npx plimsoll replay ${file} --to ${file}`)
     const { header, lines } = readTrace(file)
-    expect([header.broke?.property, header.input, lines]).toEqual([
-      "no pod is ever deleted",
-      summary.failures[0].input,
-      []
-    ])
+    expect([header.broke?.says, header.input, lines]).toEqual(["no pod is ever deleted", summary.failures[0].input, []])
   })
 })

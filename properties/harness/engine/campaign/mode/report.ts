@@ -29,7 +29,6 @@ import { knownDefectsIn } from "#properties/harness/engine/report/known-defects.
 import { type Claim, type Finding, findingOf, listed, type Report } from "#properties/harness/engine/report/report.ts"
 import type { Options } from "#properties/harness/engine/run.ts"
 import { bugs, partsOf } from "#properties/harness/engine/bugs/catalogue.ts"
-import type { Property } from "#properties/framework/property.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import { claimsBeside } from "#properties/harness/engine/report/own-failures.ts"
 import { releaseText } from "#properties/harness/engine/mode/kubernetes-flag.ts"
@@ -101,15 +100,7 @@ export const undecidedOf = (summary: Summary): ReadonlyArray<string> => {
   return [...reasons, ...unfinished]
 }
 
-/** The keys `sometimes`, `never` and `missed` name properties as release 0.1.0 did; `sometimesById` has ids. */
-const jsonOf = (
-  summary: Summary,
-  coverage: Coverage,
-  properties: ReadonlyArray<Property>,
-  findings: ReadonlyArray<Finding>
-): object => {
-  const names = new Map(properties.map(({ id, name }) => [id, name]))
-  const named = (id: string): string => names.get(id) ?? id
+const jsonOf = (summary: Summary, coverage: Coverage, findings: ReadonlyArray<Finding>): object => {
   const failures = summary.failures.map(({ broken, count, example, run }, index) => {
     const { page, trace } = findings[index]!
     return { broken: { ...broken, line: broken.line?.seq }, count, run, example, trace, page }
@@ -122,12 +113,7 @@ const jsonOf = (
       ...summary.work
     },
     times: speed(summary),
-    never: summary.never.map(named),
-    missed: summary.missed.map(named),
-    sometimes: Object.fromEntries([...summary.sometimes].map(([id, runs]) => [named(id), runs])),
-    sometimesById: Object.fromEntries(summary.sometimes),
-    neverIds: summary.never,
-    missedIds: summary.missed,
+    sometimes: Object.fromEntries(summary.sometimes),
     coverage: { reached, reachable, transitions, unreached: coverage.unreached(), untaken: coverage.untaken() },
     failures,
     ...failures[0],
@@ -213,7 +199,7 @@ export const campaignReport = async (
     caveat: recorded === undefined || usersIn(selection).length === 0 ? undefined : realCaveat(real),
     seed,
     json: () => ({
-      ...jsonOf(summary, coverage, options.properties, findings),
+      ...jsonOf(summary, coverage, findings),
       inconclusive,
       cases,
       conditions,

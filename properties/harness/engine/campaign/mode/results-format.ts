@@ -12,7 +12,7 @@ import { SearchTotals } from "#properties/harness/engine/campaign/mode/search-to
 import { SweepTotals } from "#properties/harness/engine/campaign/mode/sweep-totals.ts"
 import type { CaseCounts } from "#properties/harness/engine/check/cases.ts"
 
-export const resultsFormat = 10
+export const resultsFormat = 11
 
 const Strings = Schema.Array(Schema.String)
 const Counts = Schema.Record(Schema.String, Schema.Number)
@@ -20,7 +20,7 @@ const atLeast = (minimum: number) => Schema.Int.check(Schema.isGreaterThanOrEqua
 
 const Header = Schema.Struct({
   plimsoll: Schema.Literal("results"),
-  format: Schema.Literals([2, 3, 4, 5, 6, 7, 8, 9, resultsFormat]),
+  format: Schema.Literals([2, 3, 4, 5, 6, 7, 8, 9, 10, resultsFormat]),
   version: Schema.String,
   /** Absent in format 2. */
   simulator: Schema.optionalKey(Schema.Number),
@@ -72,7 +72,9 @@ const isResultLine = Schema.is(Schema.Union([
     kind: Schema.String, run: Schema.Number, lines: Schema.Number, virtual_ms: Schema.Number, wall_ms: Schema.Number,
     faults: Counts, operations: Counts, reached: Schema.Array(Schema.Number), undecided: Strings,
     broken: Schema.optionalKey(Schema.Struct({
-      kind: Schema.Literals(["safety", "liveness", "conformance", "crash"]), property: Schema.String,
+      kind: Schema.Literals(["safety", "liveness", "conformance", "crash"]),
+      /** Format 2 has only `property`, and format 11 only `id`. */
+      id: Schema.optionalKey(Schema.String), property: Schema.optionalKey(Schema.String),
       message: Schema.String, invariants: Schema.Array(Schema.Number)
     }))
   }) }),

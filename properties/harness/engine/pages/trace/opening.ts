@@ -29,7 +29,7 @@ export interface Followed {
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`
 
 const violationOf = (broke: Broke, { explained, names, source }: Followed, isRejected: boolean): Violation => {
-  const { id, invariants, kind, message, obligation, property, says, seq } = broke
+  const { id, invariants, kind, message, obligation, property = "", says, seq } = broke
   const isRejection = kind === "conformance" && obligation === undefined && isRejected
   return {
     heading: violationHeadings[kind], id: id ?? property, says: says ?? property, message: names.beside(message),
