@@ -144,8 +144,8 @@ describe("check --bug", () => {
   it("finds the planted bug, and writes a trace that has it too", async () => {
     const { status, stdout } = await inProcess("check", "--bug", "API-01", "--shrink-seconds", "0",
       "--jobs", "1", "--json", "--out", directory)
-    const { broken, trace } = JSON.parse(stdout)
-    expect([status, broken.id]).toEqual([1, "informer.initial-list-fresh"])
+    const [{ property, trace }] = JSON.parse(stdout).report.findings
+    expect([status, property]).toEqual([1, "informer.initial-list-fresh"])
     expect((await inProcess("replay", trace, "--to", trace)).stdout).toMatch(/^violated informer.initial-list-fresh/)
   })
   it("is inconclusive if no run exposes the bug", async () => {
@@ -219,7 +219,8 @@ describe("a campaign in shares", () => {
   it("merges into one campaign, with optional JUnit output", async () => {
     const file = join(directory, "junit.xml")
     const { status, stdout } = await merge(...shares, "--json", "--junit", file)
-    expect(JSON.parse(stdout)).toMatchObject({ verdict: "held", runs: 4, seed: 3, failures: [], unfinished: [] })
+    expect(JSON.parse(stdout)).toMatchObject({ verdict: "held", runs: 4, seed: 3, unfinished: [] })
+    expect(JSON.parse(stdout).report.findings).toEqual([])
     const { cases, coverage, faults, index } = JSON.parse(stdout)
     const shown = campaignDataIn(index)
     expect(shown).toMatchObject({ verdict: { word: "held" }, runs: 4, faults })

@@ -15,7 +15,8 @@ it.each([["--self-check", { examples: 1, runs: 0 }], ["--examples", { searchRuns
       export const properties = [always({ id: "mine.never", says: "no", each: "run.started", check: () => "began" })]`)
     const { status, stdout } = await inProcess("check", "--seed", "1", "--runs", "50", "--jobs", "1", "--out", out,
       flag, "--properties", file, "--fail-fast", "--shrink-seconds", "0", "--json")
-    expect(JSON.parse(stdout)).toMatchObject({ ...counts, verdict: "safety", unfinished: [], failures: [{ count: 1 }] })
+    expect(JSON.parse(stdout)).toMatchObject({ ...counts, verdict: "safety", unfinished: [] })
+    expect(JSON.parse(stdout).report.findings).toMatchObject([{ runs: 1 }])
     expect(status).toBe(1)
   })
 

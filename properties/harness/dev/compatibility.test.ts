@@ -57,7 +57,7 @@ describe("files of release 0.1.0", () => {
   it("campaign results keep their violations and their counts", async () => {
     const out = newDirectory()
     const summary = JSON.parse((await inProcess("merge", release("violated"), "--out", out, "--json")).stdout)
-    expect(summary.broken).toMatchObject({ id: "informer.initial-list-fresh" })
+    expect(summary.report.findings[0]).toMatchObject({ property: "informer.initial-list-fresh" })
     const held = JSON.parse((await inProcess("merge", release("held"), "--out", out, "--json")).stdout)
     // That release counted no premises, and its charts were different.
     const { charts, properties } = campaignDataIn(held.index)
@@ -96,7 +96,8 @@ describe.each(releases.filter((one) => !isRecent(one)))("files of release $versi
   it("campaign results keep their violations and their counts", async () => {
     expect(await jsonOf("merge", written("held"))).toMatchObject({ verdict: "held", runs: 2 })
     const flags = ["--shrink-seconds", "0", "--properties", given("no-node.expectations.yaml")]
-    expect(await jsonOf("merge", written("violated"), ...flags)).toMatchObject({ broken: { id: "expect.no-node" } })
+    const { report } = await jsonOf("merge", written("violated"), ...flags)
+    expect(report.findings).toMatchObject([{ property: "expect.no-node" }])
   })
   it("a corpus entry is read", () => {
     const directory = newDirectory()
@@ -132,7 +133,8 @@ describe.each(releases.filter(isRecent))("files of release $version", ({ commit 
   it("campaign results keep their violations and their counts", async () => {
     expect(await merged(written("held"))).toMatchObject({ verdict: "held", runs: 2 })
     const flags = ["--shrink-seconds", "0", "--properties", releaseFile("b57f95ce", "no-node.expectations.yaml")]
-    expect(await merged(written("violated"), ...flags)).toMatchObject({ broken: { id: "expect.no-node" } })
+    const { report } = await merged(written("violated"), ...flags)
+    expect(report.findings).toMatchObject([{ property: "expect.no-node" }])
   })
 })
 

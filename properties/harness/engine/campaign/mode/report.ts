@@ -26,7 +26,7 @@ import { coveredCharts } from "#properties/harness/engine/pages/campaign-page.ts
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { claimsOf, idsOf } from "#properties/harness/engine/report/claims.ts"
 import { knownDefectsIn } from "#properties/harness/engine/report/known-defects.ts"
-import { type Claim, type Finding, findingOf, listed, type Report } from "#properties/harness/engine/report/report.ts"
+import { type Claim, findingOf, listed, type Report } from "#properties/harness/engine/report/report.ts"
 import type { Options } from "#properties/harness/engine/run.ts"
 import { bugs, partsOf } from "#properties/harness/engine/bugs/catalogue.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
@@ -100,24 +100,19 @@ export const undecidedOf = (summary: Summary): ReadonlyArray<string> => {
   return [...reasons, ...unfinished]
 }
 
-const jsonOf = (summary: Summary, coverage: Coverage, findings: ReadonlyArray<Finding>): object => {
-  const failures = summary.failures.map(({ broken, count, example, run }, index) => {
-    const { page, trace } = findings[index]!
-    return { broken: { ...broken, line: broken.line?.seq }, count, run, example, trace, page }
-  })
+const jsonOf = (summary: Summary, coverage: Coverage): object => {
+  const { failures: _failures, undecided, ...figures } = summary
   const { reachable, reached, transitions } = coverage
   return {
-    ...summary,
+    ...figures,
+    undecidedRuns: undecided.runs,
     work: {
       ...Object.fromEntries([...componentNames, situations, variedSituations].map((part) => [part, 0])),
       ...summary.work
     },
     times: speed(summary),
     sometimes: Object.fromEntries(summary.sometimes),
-    coverage: { reached, reachable, transitions, unreached: coverage.unreached(), untaken: coverage.untaken() },
-    failures,
-    ...failures[0],
-    count: undefined
+    coverage: { reached, reachable, transitions, unreached: coverage.unreached(), untaken: coverage.untaken() }
   }
 }
 
@@ -199,14 +194,13 @@ export const campaignReport = async (
     caveat: recorded === undefined || usersIn(selection).length === 0 ? undefined : realCaveat(real),
     seed,
     json: () => ({
-      ...jsonOf(summary, coverage, findings),
+      ...jsonOf(summary, coverage),
       inconclusive,
       cases,
       conditions,
       search: searched.length === 0 ? undefined : searched,
       sweep,
       onKubernetes: real,
-      knownDefects,
       reducedCluster: reductions
     })
   }
