@@ -42,7 +42,7 @@ describe("the text, the JSON, the JUnit and the exit code", () => {
     const { code, text, xml } = await run(files, flags)
     const json = await run(files, { ...flags, json: true })
     expect([code, json.code, JSON.parse(json.text).verdict]).toEqual([exitCodes[verdict], exitCodes[verdict], verdict])
-    expect(text.split("\n").at(-1)).toContain(`${word}: ${JSON.parse(json.text).sentence}`)
+    expect(text.split("\n").at(-1)).toContain(`${word}: ${JSON.parse(json.text).report.sentence}`)
     expect([/<failure /.test(xml), /<(?:failure|error) /.test(xml)]).toEqual([word === "violated", code !== 0])
   })
 })
@@ -51,8 +51,9 @@ describe("the pages", () => {
   it("are private, one for each violated property", async () => {
     const own = `${out}-2`
     const held = await run([sample("audit-good.log")], { out: own, json: true })
-    expect(JSON.parse(held.text).pages).toEqual({})
-    const { pages } = JSON.parse((await run([regressions("p")], { out: own, json: true })).text)
+    expect(JSON.parse(held.text).report.findings).toEqual([])
+    const { findings } = JSON.parse((await run([regressions("p")], { out: own, json: true })).text).report
+    const pages = Object.fromEntries(findings.map(({ page, property }) => [property, page]))
     expect(pages).toEqual({ "pod.pod": `${own}/judge-pod.pod.html`,
       "pod.phase-monotonic": `${own}/judge-pod.phase-monotonic.html` })
     expect(statSync(pages["pod.pod"]).mode & 0o777).toBe(0o600)

@@ -7,7 +7,6 @@ import { writeJudgePages } from "#properties/harness/judge/pages.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { blameUser, loadChoice } from "#properties/harness/engine/mode/user-properties.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import type { Report } from "#properties/harness/engine/report/report.ts"
 import { openFiles } from "#properties/harness/judge/read/source.ts"
 import { judgeStore } from "#properties/harness/judge/store/run.ts"
@@ -47,11 +46,6 @@ export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: 
     statistics: { runs: 1, events: judged.lines },
     input: judged.inputs[0]?.file,
     isPrivate: true,
-    json: (conclusion) => ({
-      sentence: conclusion.sentence,
-      doubts: reasonsOf(conclusion),
-      ...judged,
-      pages: Object.fromEntries([...pages].map(([id, { page }]) => [id, page]))
-    })
+    json: () => judged
   }
 }

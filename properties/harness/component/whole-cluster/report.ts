@@ -13,7 +13,6 @@ import type { ProtocolResults } from "#properties/harness/component/whole-cluste
 import type { BrokenRequirement, ProtocolResult } from "#properties/harness/component/whole-cluster/protocol-player.ts"
 import type { JudgedRecording } from "#properties/harness/component/whole-cluster/recorded-findings.ts"
 import { count, plural } from "#properties/harness/engine/counts.ts"
-import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import {
   type Claim,
   type Finding,
@@ -314,6 +313,6 @@ export const reportOf = (checked: Checked, flags: WholeClusterFlags, isVerbose: 
     statistics: { runs: 1, wall_ms, ...(judged && { events: judged.events }) },
     sentences: { held: `${plural(rows.length - skipped, "case")} ${outcome}${remark}` },
     isPrivate: true,
-    json: (conclusion) => ({ undecided: reasonsOf(conclusion), cases: rows, steps, recording: file, leftovers })
+    json: () => ({ cases: rows, steps, recording: file, leftovers })
   }
 }

@@ -35,7 +35,8 @@ const judge = async (name: string) => {
   expect(judged.verdicts.filter(({ verdict }: any) => verdict === "broken")).toEqual([])
   // The restart leaves a gap, and a change may fall into it.
   const isInGap = judged.inputs[0].skipped.some(({ reason }: any) => reason === "gap")
-  expect([status, judged.doubts]).toEqual(isInGap ? [5, [expect.stringContaining("within a gap")]] : [0, []])
+  const reasons = judged.report.undecided.map(({ message }: any) => message)
+  expect([status, reasons]).toEqual(isInGap ? [5, [expect.stringContaining("within a gap")]] : [0, []])
   const verdictOf = (id: string) => judged.verdicts.find((one: any) => one.id === id)
   return { ...judged, verdictOf }
 }
