@@ -105,8 +105,8 @@ describe.each(releases.filter((one) => !isRecent(one)))("files of release $versi
     expect(loadCorpus(openCorpus(directory), expect.fail)).toHaveLength(1)
   })
   it("the scenario of a counterexample violates the same property", async () => {
-    const { findings } = await jsonOf("run", written("app.drain-finishes.scenario.yaml"))
-    expect(findings).toMatchObject([{ id: "app.drain-finishes" }])
+    const { report } = await jsonOf("run", written("app.drain-finishes.scenario.yaml"))
+    expect(report.findings).toMatchObject([{ property: "app.drain-finishes" }])
   })
   it("plimsoll.yaml names the manifests, the cluster and the expectations, and waives the finding", async () => {
     const report = await jsonOf("check", "--config", given("plimsoll.yaml"), "--jobs", "1")
@@ -171,7 +171,7 @@ describe("files of release 0.2.0", () => {
   it("the scenario of a counterexample violates the same property", async () => {
     const { stdout } =
       await inProcess("run", written("app.drain-finishes.scenario.yaml"), "--json", "--out", newDirectory())
-    expect(JSON.parse(stdout).findings).toMatchObject([{ id: "app.drain-finishes" }])
+    expect(JSON.parse(stdout).report.findings).toMatchObject([{ property: "app.drain-finishes" }])
   })
   it("every entry of a corpus is read", () => {
     const directory = newDirectory()

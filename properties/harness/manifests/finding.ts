@@ -9,7 +9,7 @@ import { plural } from "#properties/harness/engine/counts.ts"
 import { sourceOf, type Sources } from "#properties/harness/manifests/sources.ts"
 import { existingText } from "#properties/harness/manifests/waivers.ts"
 import { commandText } from "#properties/harness/engine/report/command-text.ts"
-import { type Finding, findingOf, listed, sourceText } from "#properties/harness/engine/report/report.ts"
+import { type Finding, findingOf, listed } from "#properties/harness/engine/report/report.ts"
 import { limited } from "#properties/harness/engine/report/summary.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import { refOfText } from "#properties/framework/object-ref.ts"
@@ -113,28 +113,10 @@ export const applicationFinding = (found: Counterexample, trace: string | undefi
   replay: trace && commandText(["replay", trace], { properties: setting.properties })
 })
 
-/** The keys that an item of `findings` has in the JSON of both modes. */
-export const findingJson = (
-  found: Counterexample,
-  { page, source, trace }: Finding,
-  apply: string,
-  oldApply?: string
-): object => {
-  const { broken, field, outcome, seed, steps, subject } = found
-  const { at_ms, id, kind, message, says } = broken
-  return {
-    id,
-    kind,
-    says,
-    message,
-    at_ms,
-    subject,
-    field,
-    source: source && sourceText(source),
-    seed,
-    commands: stepLines(steps, apply, oldApply),
-    trace,
-    page,
-    problems: outcome.problems
-  }
-}
+/** What the JSON report's finding does not say about its run. */
+export const counterexampleJson = ({ broken, outcome, seed }: Counterexample): object => ({
+  property: broken.id,
+  seed,
+  at_ms: broken.at_ms,
+  problems: outcome.problems
+})

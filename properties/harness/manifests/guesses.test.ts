@@ -181,7 +181,7 @@ it("a loss of data replays, has a scenario, and can be waived", async () => {
   expect((await forecast("erased.json")).status).toBe(2)
   expect((await run("replay", "plimsoll-out/app.data-kept.ndjson")).stdout).toContain("it loses local data")
   const repeated = await run("run", "plimsoll-out/app.data-kept.scenario.yaml", "--json")
-  const [{ id, trace }] = JSON.parse(repeated.stdout).findings
+  const [{ property: id, trace }] = JSON.parse(repeated.stdout).report.findings
   expect([repeated.status, id]).toEqual([2, "app.data-kept"])
   expect(await run("replay", trace)).toMatchObject({ status: 0, stdout: expect.stringMatching(/^same/) })
   const waiver = { property: "app.data-kept", object: "StatefulSet shop/db", reason: "a cache" }

@@ -101,5 +101,5 @@ export const unchangedReport = (releases: ReleaseCounts, input: string | undefin
   statistics: { runs: 0 },
   sentences: { held: `the change affects none of ${plural(releases.all, "release")}, so nothing was run` },
   input,
-  json: () => ({ seed, runs: 0, findings: [], ...releasesJson(releases) })
+  json: () => ({ seed, runs: 0, ...releasesJson(releases) })
 })

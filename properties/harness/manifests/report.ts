@@ -25,7 +25,7 @@ import { sweepFacts } from "#properties/harness/engine/campaign/mode/sweep-total
 import { excludingLines } from "#properties/harness/engine/check/users/assumptions.ts"
 import type { Choice } from "#properties/harness/engine/check/selection.ts"
 import { count, plural } from "#properties/harness/engine/counts.ts"
-import { applicationFinding, findingJson } from "#properties/harness/manifests/finding.ts"
+import { applicationFinding, counterexampleJson } from "#properties/harness/manifests/finding.ts"
 import {
   applicationFacts,
   closedPortLines,
@@ -40,10 +40,9 @@ import { applyWaivers, type WaiverInput } from "#properties/harness/manifests/wa
 import { isRelevant } from "#properties/harness/manifests/sources.ts"
 import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
 import { unexercisedConditions, withConditions } from "#properties/harness/manifests/requirement-claims.ts"
-import { addedCases, claimsOf, idsOf, requestedIn, unexercisedIds } from "#properties/harness/engine/report/claims.ts"
+import { addedCases, claimsOf, requestedIn } from "#properties/harness/engine/report/claims.ts"
 import { savedOwnFailures } from "#properties/harness/engine/mode/own-violations.ts"
 import { claimsBeside } from "#properties/harness/engine/report/own-failures.ts"
-import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import { writeText } from "#properties/harness/engine/report/outcome.ts"
 import { writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
 import { type Claim, type Finding, listed, type Report } from "#properties/harness/engine/report/report.ts"
@@ -248,11 +247,10 @@ const notesIn = ({ old, prepared, result }: Checked): ReadonlyArray<string> => {
 }
 
 const reportOf = (checked: Checked, context: ModeContext): Report => {
-  const { choice, old, prepared, properties, result, seed, wall_ms } = checked
+  const { choice, old, prepared, result, seed, wall_ms } = checked
   const { generated, omitted, outcomes, resilience } = result
   const played = [...outcomes, ...(result.swept?.runs ?? [])]
-  const { flags, notes, notSimulated } = prepared
-  const apply = applyCommand(flags.filename, flags)
+  const { notes } = prepared
   const findings = result.findings.map((found) => writtenFinding(found, checked, context))
   const claims = claimsIn(checked)
   const waived = applyWaivers({
@@ -293,25 +291,19 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
     seed,
     input: prepared.manifests[0]?.file,
     isPrivate: isPrivate(checked),
-    json: (conclusion) => ({
+    json: () => ({
       seed,
       runs: outcomes.length,
       generated,
       sweep: result.swept?.totals,
       omitted: omitted.length,
       wall_ms,
-      properties: properties.map(({ id }) => id),
-      unchecked: unexercisedIds(claims, findings, idsOf(choice.properties)),
-      undecided: reasonsOf(conclusion),
-      knownDefects,
       resilience,
       notes,
-      notSimulated,
-      findings: result.findings.map((found, index) => ({
-        ...findingJson(found, findings[index]!, apply, oldVersionIn(found, checked)?.apply),
+      counterexamples: result.findings.map((found) => ({
+        ...counterexampleJson(found),
         steps: found.steps,
-        isMinimal: found.isMinimal,
-        scenario: findings[index]!.scenario
+        isMinimal: found.isMinimal
       }))
     })
   }

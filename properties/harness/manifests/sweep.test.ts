@@ -48,9 +48,9 @@ describe("the sweep", () => {
   it("finds a violation that only one write allows, and goes on for the other properties", async () => {
     const cwd = directory()
     const { status, stdout } = await checkBound(cwd, "faults=1", "--json")
-    const { findings, report, sweep } = JSON.parse(stdout)
+    const { counterexamples, report, sweep } = JSON.parse(stdout)
     expect(status).toBe(1)
-    expect(findings).toMatchObject([{ id: "my.narrow", steps: [{ type: "killContainers" }] }])
+    expect(counterexamples).toMatchObject([{ property: "my.narrow", steps: [{ type: "killContainers" }] }])
     expect(sweep.held).toEqual(["my.named"])
     expect(sweep.levels[1].played).toBe(sweep.levels[1].scenarios)
     expect((await inDirectory(cwd, "run", report.findings[0].scenario)).status).toBe(1)
@@ -58,7 +58,7 @@ describe("the sweep", () => {
     const writes = Array.from({ length: sweep.levels[1].scenarios }, (_, index) => index + 1)
     const violating = []
     for (const atWrite of writes) if ((await runWith(cwd, atWrite, "my.narrow")).status === 1) violating.push(atWrite)
-    expect(violating).toEqual([findings[0].steps[0].atWrite])
+    expect(violating).toEqual([counterexamples[0].steps[0].atWrite])
   })
 
   it("states the number of scenarios that the trace of the deployment gives", async () => {

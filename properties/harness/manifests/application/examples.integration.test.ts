@@ -52,11 +52,13 @@ it("knows every example", () => {
 })
 
 it.each(sampleOf(Object.entries(examples), 3))("finds %s, and its fix holds", async (name, [id, reason, word]) => {
-  const { findings: [finding], lines, report, status } = await check(name, "broken")
-  expect(finding).toMatchObject({ id, message: expect.stringContaining(reason), isMinimal: true })
+  const { counterexamples, lines, report, status } = await check(name, "broken")
+  const [finding] = report.findings
+  expect(finding).toMatchObject({ property: id, message: expect.stringContaining(reason) })
+  expect(counterexamples[0].isMinimal).toBe(true)
   expect(status).toBe(finding.kind === "safety" ? 1 : 2)
-  expect(finding.commands.length).toBeLessThanOrEqual(5)
-  expect(lines[Number(finding.source.split(":").at(-1)) - 1]).toContain(word)
-  expect(report.findings[0].fix.diff).toMatch(fixes[name])
+  expect(finding.steps.length).toBeLessThanOrEqual(5)
+  expect(lines[finding.source.line - 1]).toContain(word)
+  expect(finding.fix.diff).toMatch(fixes[name])
   expect(await check(name, "fixed")).toMatchObject({ status: 0, verdict: "held", generated: 2 })
 })

@@ -1,6 +1,5 @@
-/** Gives a forecast's violation the files and JSON keys that it would have in a check of manifests. */
+/** Gives a forecast's violation the files that it would have in a check of manifests. */
 import { dataKeptId } from "#properties/application/forecast/claims.ts"
-import { refText } from "#properties/framework/object-ref.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { withEvents } from "#properties/harness/engine/mode/input-trace.ts"
 import { readTrace } from "#properties/harness/engine/mode/stored.ts"
@@ -9,7 +8,6 @@ import { writtenIfPossible } from "#properties/harness/engine/report/output-dire
 import { writeTracePage } from "#properties/harness/engine/report/pages.ts"
 import type { Finding } from "#properties/harness/engine/report/report.ts"
 import { writePage } from "#properties/harness/engine/report/write-pages.ts"
-import { stepText } from "#properties/harness/engine/run/script/narration.ts"
 import type { ManifestsFlags } from "#properties/harness/manifests/flags.ts"
 import { documentText, isStream, pathFrom, writtenStep } from "#properties/harness/manifests/scenario/write.ts"
 
@@ -22,7 +20,6 @@ export type SnapshotFlags = Pick<
 export interface Shown {
   readonly finding: Finding
   readonly input: RunInput
-  readonly at_ms: number
 }
 
 const requirementsById: Readonly<Record<string, string>> = {
@@ -75,29 +72,3 @@ export const withFiles = (all: ReadonlyArray<Shown>, flags: SnapshotFlags): Read
     const page = shown === first && !trace.endsWith(".gz") ? writePage(`${name}.html`, write) : undefined
     return { ...shown, finding: { ...shown.finding, page, scenario } }
   })
-
-/** Returns the finding for --json. A key that applies only to manifests, such as `source`, has an empty value. */
-export const findingJson = ({ at_ms, finding, input }: Shown): object => {
-  const { diagnosis, kind, message, objects, page = "", property: id, says, scenario = "", trace } = finding
-  const { steps } = input.script!
-  const subject = objects[0] === undefined ? "" : refText(objects[0])
-  const field = diagnosis !== undefined && refText(diagnosis.object) === subject ? diagnosis.field : undefined
-  return {
-    id,
-    kind,
-    says,
-    message,
-    at_ms,
-    subject,
-    field: field ?? "",
-    source: "",
-    seed: input.seed,
-    commands: steps.map((step, index) => stepText(step, "kubectl apply", index + 1)),
-    trace,
-    page,
-    problems: [],
-    steps,
-    isMinimal: false,
-    scenario
-  }
-}

@@ -43,6 +43,8 @@ const forecast = async (items, ...flags) => {
   return {
     ...json,
     status,
+    findings: json.report.findings.filter(({ waiver }) => waiver === undefined),
+    undecided: json.report.undecided.map(({ message }) => message),
     out,
     all: harms,
     harms: harms.map(({ kind, subject }) => `${kind} ${subject.replace("shop/", "")}`)
@@ -137,7 +139,7 @@ describe("the upgrade", () => {
       "down Deployment together"
     ])
     expect([result.status, result.findings.length]).toEqual([2, 4])
-    for (const { id, message, trace } of result.findings) {
+    for (const { message, property: id, trace } of result.findings) {
       expect(await inProcess("replay", trace)).toMatchObject({ status: 0, stdout: expect.stringContaining(id) })
       expect((await inProcess("show", trace, "--why")).stdout).toContain(message.split(":")[0])
       expect(statSync(trace).mode & 0o777).toBe(0o600)

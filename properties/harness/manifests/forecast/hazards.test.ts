@@ -322,7 +322,7 @@ describe("a platform", () => {
 
   it("replays a drain that is too slow", async () => {
     const { stdout } = await check([...eks, ...sleeping], "--json")
-    const [{ scenario, trace }] = JSON.parse(stdout).findings
+    const [{ scenario, trace }] = JSON.parse(stdout).report.findings
     expect((await inProcess("replay", trace)).status).toBe(0)
     const again = await inProcess("run", scenario, "--out", newDirectory())
     expect(again).toMatchObject({ status: 1, stdout: expect.stringContaining("PodEvictionFailure") })

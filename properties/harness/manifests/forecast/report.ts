@@ -57,12 +57,7 @@ import { type Remedies, remedyKey } from "#properties/harness/manifests/forecast
 import { notModelledId } from "#properties/harness/engine/check/unmodelled-fields.ts"
 import { encodeFooter, encodeHeader } from "#traces/format.ts"
 import { snapshotCommand } from "#properties/harness/manifests/snapshot/prepared.ts"
-import {
-  findingJson,
-  type Shown,
-  type SnapshotFlags,
-  withFiles
-} from "#properties/harness/manifests/forecast/finding-files.ts"
+import { type Shown, type SnapshotFlags, withFiles } from "#properties/harness/manifests/forecast/finding-files.ts"
 
 export interface Forecast {
   readonly loaded: LoadedSnapshot
@@ -231,8 +226,7 @@ const otherFindings = ({ ran }: Forecast, context: ModeContext): ReadonlyArray<S
     .filter(({ broken }, index) => ofRuns.findIndex((other) => other.broken.id === broken.id) === index)
     .map(({ broken, disruption }) => ({
       finding: { ...findingOf(broken), ...filesOf(writeTrace(broken.id, disruption.input, broken, context)) },
-      input: disruption.input,
-      at_ms: broken.at_ms
+      input: disruption.input
     }))
 }
 
@@ -270,11 +264,7 @@ export const forecastReport = (forecast: Forecast, context: ModeContext): Report
   const dependencyTexts = dependencies.map(dependencyText)
   const others = otherFindings(forecast, context)
   const violations = new Map(results.filter(isViolation).map((result) => [result, findingFor(result, context)]))
-  const ofHarms = [...violations].map(([{ disruption, harm }, finding]) => ({
-    finding,
-    input: disruption.input,
-    at_ms: harm.at_ms
-  }))
+  const ofHarms = [...violations].map(([{ disruption }, finding]) => ({ finding, input: disruption.input }))
   const shown = withFiles([...others, ...ofHarms], forecast.flags)
   const findings = shown.map(({ finding }) => finding)
   const claims = claimsIn(forecast, dependencies)
@@ -313,19 +303,11 @@ export const forecastReport = (forecast: Forecast, context: ModeContext): Report
     seed,
     input: forecast.flags.filename[0],
     isPrivate: true,
-    json: (conclusion) => ({
+    json: () => ({
       seed,
       runs: ran.length,
       wall_ms,
-      properties: claims.map(({ id }) => id),
-      undecided: reasonsOf(conclusion),
-      findings: shown.filter(({ finding }) => finding.waiver === undefined).map(findingJson),
-      // A check of manifests has these keys, and release 0.6.0 checked a snapshot as manifests.
-      generated: 0,
       omitted: forecast.skipped,
-      unchecked: claims.filter(({ premises }) => premises === 0).map(({ id }) => id),
-      knownDefects: [],
-      resilience: [],
       notes: loaded.notes,
       notSimulated: [...loaded.unmodelled].map(([subject, why]) => `${subject}: ${why}`),
       forecast: { trace, totals, causes, ...forecastJson(forecast, results) }

@@ -69,9 +69,9 @@ it.each([
   [{ kubectl: { command: "get nodes", fails: true } }, "succeeded, although the step expects it to fail"],
   [{ kubectl: { command: "get nodes", prints: ["node-a1", "node-z9"] } }, 'did not print "node-z9"']
 ])("fails the step %j, also with --only", async (step, message) => {
-  const { findings, status } = await run("fails", [step, "get pods"], "--only", "app.pod-ready")
-  expect([status, findings[0].id, findings[0].step.number]).toEqual([1, "app.step-succeeds", 2])
-  expect(findings[0].message).toContain(message)
+  const { counterexamples, report, status } = await run("fails", [step, "get pods"], "--only", "app.pod-ready")
+  expect([status, report.findings[0].property, counterexamples[0].step.number]).toEqual([1, "app.step-succeeds", 2])
+  expect(report.findings[0].message).toContain(message)
 })
 
 it("does not take a recorded result for that of a run with other responses", async () => {

@@ -4,7 +4,12 @@ import type { Counterexample } from "#properties/harness/manifests/application/c
 import { hasSecret } from "#properties/harness/manifests/application/objects.ts"
 import { unwrittenEvents } from "#properties/harness/manifests/application/read-resources.ts"
 import { count, plural } from "#properties/harness/engine/counts.ts"
-import { applicationFinding, findingJson, lastActiveStep, stepLines } from "#properties/harness/manifests/finding.ts"
+import {
+  applicationFinding,
+  counterexampleJson,
+  lastActiveStep,
+  stepLines
+} from "#properties/harness/manifests/finding.ts"
 import {
   applicationFacts,
   closedPortLines,
@@ -19,9 +24,8 @@ import {
 } from "#properties/harness/manifests/run-scenario/kubectl-output.ts"
 import { placedWarnings } from "#properties/harness/manifests/sources.ts"
 import { appliedSources, type Played, waiversOf } from "#properties/harness/manifests/run-scenario/play.ts"
-import { addedCases, claimsOf, unexercisedIds } from "#properties/harness/engine/report/claims.ts"
+import { addedCases, claimsOf } from "#properties/harness/engine/report/claims.ts"
 import { claimsBeside } from "#properties/harness/engine/report/own-failures.ts"
-import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import {
   type Claim,
   type Finding,
@@ -90,7 +94,7 @@ const factsOf = (played: Played, scenario: Scenario, isVerbose: boolean): Report
 }
 
 const reportOf = (played: Played, scenario: Scenario, isVerbose: boolean): Report => {
-  const { found, outcomes, ownFailures = [], properties, requested, seed, wall_ms } = played
+  const { found, outcomes, ownFailures = [], seed, wall_ms } = played
   const { application, file, notes, notSimulated, steps } = scenario
   const { accepted = [] } = scenario.checks
   const failures = (found === undefined ? [] : [found]).map((found) => ({
@@ -132,23 +136,16 @@ const reportOf = (played: Played, scenario: Scenario, isVerbose: boolean): Repor
     isPrivate:
       application.topology.snapshot !== undefined ||
       hasSecret(application.objects, [...steps, ...(played.steps ?? [])]),
-    json: (conclusion) => ({
+    json: () => ({
       seed,
       runs: outcomes.length,
-      properties: properties.map(({ id }) => id),
-      undecided: reasonsOf(conclusion),
-      unchecked: found === undefined ? unexercisedIds(claims, [], requested) : [],
-      findings: failures.map(({ finding, found, step }) => ({
-        ...findingJson(found, finding, scenario.apply, scenario.oldApply),
+      counterexamples: failures.map(({ found, step }) => ({
+        ...counterexampleJson(found),
         step: { ...step, source: sourceText(step.source) }
       })),
-      knownDefects: knownDefects.flatMap(({ source, subjects }) =>
-        subjects.map((subject) => ({ subject, reference: source }))
-      ),
       ...held,
       ...(outputs.length > 0 && { kubectl: outputs }),
       notes,
-      notSimulated,
       wall_ms
     })
   }

@@ -174,9 +174,8 @@ it("a forecast has the keys and the files of a check of manifests, and its scena
     "--json"
   )
   const document = JSON.parse(stdout)
-  expect(document).toMatchObject({ generated: 0, omitted: 0, unchecked: [], knownDefects: [], resilience: [] })
-  expect(document).toMatchObject({ notes: [expect.stringMatching(/^Kubernetes 1\.36/)], notSimulated: [] })
-  const [{ page, scenario }] = document.findings
+  expect(document).toMatchObject({ omitted: 0, notes: [expect.stringMatching(/^Kubernetes 1\.36/)], notSimulated: [] })
+  const [{ page, scenario }] = document.report.findings
   expect(page).toMatch(/app.drain-finishes.html$/)
   expect(readFileSync(page, "utf8")).not.toContain("canary")
   const run = await inProcess("run", scenario, "--out", newDirectory())
