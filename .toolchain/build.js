@@ -1,5 +1,5 @@
 /**
- * Builds dist/. Plain JavaScript, because an installation from a git URL may run it on Node 20.
+ * Builds dist/.
  *
  *   dist/cli/  the command. Effect is bundled into it, since loading its modules one by one is slow. So is
  *              fast-check, so that a seed does not depend on the version in the user's project.
@@ -13,7 +13,7 @@
  */
 import { execFileSync } from "node:child_process"
 import { createHash } from "node:crypto"
-import { existsSync, readFileSync, realpathSync, rmSync, utimesSync, writeFileSync } from "node:fs"
+import { existsSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs"
 import { dirname, posix } from "node:path"
 import { fileURLToPath } from "node:url"
 import { build } from "rolldown"
@@ -28,14 +28,7 @@ const bundled = ["effect", "@effect/platform-node", "@effect/platform-node-share
 
 /** @param {ReadonlyArray<string>} packages */
 const importsOf = (packages) => packages.map((name) => new RegExp(`^${name}(/|$)`))
-const common = { platform: "node", transform: { target: "node20.19" } }
-
-/**
- * pnpm puts a dependency of fast-check beside fast-check's real directory, and not into the project's node_modules.
- * @param {string} name
- */
-const directoryOf = (name) =>
-  name === "pure-rand" ? `${dirname(realpathSync("node_modules/fast-check"))}/${name}` : `node_modules/${name}`
+const common = { platform: "node", transform: { target: "node26" } }
 
 const buildCli = async () => {
   await build({
@@ -43,7 +36,7 @@ const buildCli = async () => {
     external: importsOf(dependencies.filter((name) => !bundled.includes(name))),
     output: { dir: "dist/cli", cleanDir: true, chunkFileNames: "[name]-[hash].js", comments: false }
   })
-  const notices = bundled.map((name) => `${name}\n\n${readFileSync(`${directoryOf(name)}/LICENSE`, "utf8")}`)
+  const notices = bundled.map((name) => `${name}\n\n${readFileSync(`node_modules/${name}/LICENSE`, "utf8")}`)
   writeFileSync("dist/cli/THIRD-PARTY-LICENSES.txt", notices.join("\n\n"))
 }
 

@@ -3,7 +3,6 @@
  * properties/harness/spec/source-notes.ts has the type of the result. Run from the root of the repository.
  */
 import { readFileSync, writeFileSync } from "node:fs"
-import { build } from "rolldown"
 import { parseSync } from "rolldown/utils"
 import { globSync } from "tinyglobby"
 import { notesIn } from "./deviation-notes.js"
@@ -95,16 +94,6 @@ const records = () => Object.fromEntries(["model/events.ts", "traces/format.ts"]
     [name, docsOf(nodesOf(init).filter(({ type }) => type === "Property"))])
 }))
 
-/** The modules' exports, by file. Node 20 cannot import TypeScript, so they are bundled first. */
-const evaluate = async (modules) => {
-  const entry = modules.map((file, i) => `export * as m${i} from "#${file}"`).join("\n")
-  const plugin = { name: "entry", resolveId: (id) => id === "entry" ? id : null,
-    load: (id) => id === "entry" ? entry : null }
-  const { output } = await build({ input: "entry", plugins: [plugin], write: false })
-  const exported = await import(`data:text/javascript;base64,${Buffer.from(output[0].code).toString("base64")}`)
-  return new Map(modules.map((file, i) => [file, exported[`m${i}`]]))
-}
-
 /** Returns a function from a limit to the files that import it. */
 const importers = () => {
   const imports = sourcesIn(["{model,impl,properties}/**/*.ts", "!properties/harness"]).flatMap((user) => {
@@ -123,7 +112,8 @@ const resolved = (note, previous) => note.replace(/(?<=^|[;:,] )same(?=$|[;:,])/
 
 const limits = async () => {
   const modules = sourcesIn("model/limits{,/**/*}.ts")
-  const [values, usersOf] = [await evaluate(modules), importers()]
+  const values = new Map(await Promise.all(modules.map(async (file) => [file, await import(`#${file}`)])))
+  const usersOf = importers()
   return modules.flatMap((file) => {
     const { comments, docOf, program, text } = parse(file)
     const ofFile = /Sources?: (.*)/.exec(oneLine(comments[0]))?.[1] ?? ""

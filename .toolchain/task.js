@@ -1,5 +1,4 @@
 /** Runs a development task: `npm run GROUP -- NAME [ARGUMENTS…]`. Without a name, it lists the tasks of the group. */
-import "./require-node.js"
 import { spawnSync } from "node:child_process"
 
 const harness = "properties/harness"

@@ -10,7 +10,6 @@ const harness = "properties/harness"
  * leaves out the packages that the example controller and the API server have compiled before it.
  */
 export const toolSeconds: Readonly<Record<string, number>> = {
-  node: 30,
   "package-managers": 25,
   kubernetes: 20,
   helm: 10,
@@ -32,15 +31,15 @@ export const toolSeconds: Readonly<Record<string, number>> = {
 
 const ofTier: Partial<Record<Tier, ReadonlyArray<string>>> = {
   components: ["kubernetes", "go"],
-  controllers: ["node", "kubernetes", "go"],
+  controllers: ["kubernetes", "go"],
   applications: ["kubernetes", "helm", "helmfile", "flux", "jsonnet"],
-  package: ["node", "package-managers", "kubernetes", "helm", "actionlint", "go"]
+  package: ["package-managers", "kubernetes", "helm", "actionlint", "go"]
 }
 
 /** A test that imports one of these modules of properties/testing/ needs its tools. */
 const ofImport: Readonly<Record<string, ReadonlyArray<string>>> = {
   "browser.ts": ["chromium"],
-  "go.ts": ["node", "operator"]
+  "go.ts": ["operator"]
 }
 
 const wholeCluster = `${harness}/{component/suite,external/confirm/confirm,falsify/on-kubernetes/search}`

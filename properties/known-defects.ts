@@ -1,5 +1,4 @@
 /** The defects that Kubernetes 1.36 has. Each is a file in known-defects/; property/known-defect.ts describes it. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import * as registry from "#properties/known-defects/registry.ts"
 import type { KnownDefect } from "#properties/framework/property/known-defect.ts"
 
@@ -7,7 +6,7 @@ export const knownDefects: ReadonlyArray<KnownDefect> = Object.values(registry).
   a.name < b.name ? -1 : 1
 )
 
-const byProperty = groupBy(
+const byProperty = Map.groupBy(
   knownDefects.flatMap((defect) => defect.breaks.map((id) => ({ id, defect }))),
   ({ id }) => id
 )

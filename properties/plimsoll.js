@@ -28,21 +28,17 @@ const isBundleCurrent = () => existsSync(bundle) && !["model", "impl", "properti
   .some((directory) => hasChanged(join(root, directory), statSync(bundle).mtimeMs))
 
 const entryPoint = () => {
-  const [major, minor] = process.versions.node.split(".").map(Number)
-  if (major < 20 || (major === 20 && minor < 19)) {
-    refuse(`Node 20.19 or newer is required; this is Node ${process.versions.node}`)
-  }
+  const { node } = process.versions
+  if (parseInt(node) < 26) refuse(`Node 26 or newer is required; this is Node ${node}`)
   const isCheckout = existsSync(join(root, "properties/main.ts"))
   if (isCheckout && !existsSync(join(root, "node_modules/effect/package.json"))) {
     refuse(`the dependencies are not installed: run "npm ci" in ${root} first`)
   }
   if (isCheckout ? isBundleCurrent() : existsSync(bundle)) return "../dist/cli/main.js"
   if (!isCheckout) refuse("the package was installed without its build step: install it again with scripts allowed")
-  if (!process.features.typescript) refuse(`the build is out of date: run "npm run build" in ${root} first`)
   return "./main.ts"
 }
 
 const entry = entryPoint()
-// Node 22 and newer can keep compiled code between starts.
-if (module.enableCompileCache) module.enableCompileCache()
+module.enableCompileCache()
 void import(entry)

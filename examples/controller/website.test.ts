@@ -1,5 +1,5 @@
 import * as fc from "fast-check"
-import { always, eventually, properties } from "plimsoll"
+import { always, eventually, properties, type RunInput } from "plimsoll"
 import { controllerHolds, controllerInput, type Step } from "plimsoll/controller"
 import { expect, it } from "vitest"
 import { type Website, websiteController, websites } from "./website.ts"
@@ -28,29 +28,36 @@ const published = eventually({
   }
 })
 
-it("the controller holds under faults, and so does the cluster", { timeout: 120_000 }, () => {
+it("the controller holds under faults, and so does the cluster", { timeout: 120_000 }, async () => {
   const controller = websiteController()
   const holds = controllerHolds(controller, [onePage, published, ...properties])
-  fc.assert(fc.property(controllerInput(controller, { step }), holds), { seed: 1, numRuns: 5 })
+  await fc.assert(fc.property(controllerInput(controller, { step }), holds), { seed: 1, numRuns: 5 })
 })
 
-it("finds that generated names create a second ConfigMap, and shrinks the run", { timeout: 120_000 }, () => {
+it("finds that generated names create a second ConfigMap, and shrinks the run", { timeout: 120_000 }, async () => {
   const controller = websiteController({ generatesNames: true })
   const holds = controllerHolds(controller, [onePage, published])
-  const result = fc.check(fc.property(controllerInput(controller, { step }), holds), { seed: 1, numRuns: 50 })
+  const property = fc.property(controllerInput(controller, { step }), holds)
+  const { promise, resolve } = Promise.withResolvers<fc.RunDetails<[RunInput]>>()
+  const plugins = [() => ({ onAllRunsComplete: resolve })]
+  await expect(fc.assert(property, { seed: 1, numRuns: 50, plugins })).rejects.toThrow()
+  const result = await promise
   expect(String(result.errorInstance)).toContain("a Website never has two ConfigMaps")
   const [{ faults, operations }] = result.counterexample!
   expect(operations).toMatchObject([{ type: "any.create", object: { spec: { content: "" } } }])
   expect(faults).toHaveLength(1)
 })
 
-it("writes the same events for the same seed", { timeout: 120_000 }, () => {
+it("writes the same events for the same seed", { timeout: 120_000 }, async () => {
   const controller = websiteController()
-  const [first, second] = [[], []].map((events: Array<string>) => {
+  const eventsOfRuns = async (): Promise<string> => {
+    const events: Array<string> = []
     const holds = controllerHolds(controller, [published], { record: (line) => events.push(JSON.stringify(line)) })
-    fc.assert(fc.property(controllerInput(controller, { step }), holds), { seed: 2, numRuns: 2 })
+    await fc.assert(fc.property(controllerInput(controller, { step }), holds), { seed: 2, numRuns: 2 })
     return events.join("\n")
-  })
+  }
+  const first = await eventsOfRuns()
+  const second = await eventsOfRuns()
   expect(first).toContain("website-controller/0")
   expect(second === first).toBe(true)
 })

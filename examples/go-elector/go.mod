@@ -1,3 +1,3 @@
 module example.com/elector
 
-go 1.21
+go 1.27.0

@@ -45,7 +45,7 @@ const agreesWithModel = (
   options: LayerOptions,
   repair = (_: ClusterService): Effect.Effect<void, ClusterError> => Effect.void
 ) =>
-  fc.asyncProperty(commands, (generated) => {
+  fc.property(commands, (generated) => {
     const test = Effect.gen(function* () {
       const cluster = yield* Cluster
       yield* repair(cluster)
@@ -57,11 +57,11 @@ const agreesWithModel = (
 const options: LayerOptions = { manifests: new URL("web.yaml", import.meta.url), cluster: { nodes: 2 } }
 
 it("finds the commands after which the budget blocks a drain", { timeout: 120_000 }, async () => {
-  // A test of your own would call fc.assert, which fails with the counterexample and the report.
-  const { counterexample, errorInstance } = await fc.check(agreesWithModel(options), { seed: 1 })
-  expect(String(counterexample)).toMatch(/^scale\(1\),drain\b/)
-  expect(errorInstance).toBeInstanceOf(Violated)
-  expect(String(errorInstance)).toContain("PodDisruptionBudget default/web")
+  // A test of your own would let this error fail it. The error has the counterexample, and its cause has the report.
+  const error = await fc.assert(agreesWithModel(options), { seed: 1 }).catch((thrown) => thrown)
+  expect(error.message).toMatch(/Counterexample: \[scale\(1\),drain\b/)
+  expect(error.cause).toBeInstanceOf(Violated)
+  expect(error.cause.message).toContain("PodDisruptionBudget default/web")
 })
 
 it("holds with maxUnavailable in place of minAvailable", { timeout: 120_000 }, async () => {

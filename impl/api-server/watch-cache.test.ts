@@ -1,5 +1,5 @@
 /** Compares the watch cache with a complete list of events. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { parseSelector, type Selection } from "#impl/api-server/selectors.ts"
 import { type CacheEvent, indexesOf, eventTypeFor, WatchCache } from "#impl/api-server/watch-cache.ts"
@@ -60,16 +60,16 @@ const names = (objects: Iterable<ApiObject>): ReadonlyArray<string> =>
   [...objects].map(({ metadata }) => `${metadata.name}@${metadata.resourceVersion}`).toSorted()
 
 describe("the watch cache", () => {
-  it("lists the current objects", () => {
-    fc.assert(fc.property(steps, selection, (script, selected) => {
+  it("lists the current objects", async () => {
+    await fc.assert(fc.property(steps, selection, (script, selected) => {
       const { cache, states } = play(script)
       const selector = selectorOf(selected)
       expect(names(cache.list(selector))).toEqual(names([...states.at(-1)!.values()].filter(selector.matches)))
     }))
   })
 
-  it("keeps the recent history without gaps, and knows where it begins", () => {
-    fc.assert(fc.property(steps, fc.nat(), (script, number) => {
+  it("keeps the recent history without gaps, and knows where it begins", async () => {
+    await fc.assert(fc.property(steps, fc.nat(), (script, number) => {
       const { at_ms, cache, events } = play(script)
       for (const event of events.slice(-historyEvents_min)) expect(cache.oldest).toBeLessThan(event.revision)
       for (const event of events) {
@@ -80,8 +80,8 @@ describe("the watch cache", () => {
     }))
   })
 
-  it("gives a watcher with a selector exactly the events between two selected states", () => {
-    fc.assert(fc.property(steps, selection, fc.nat(), (script, selected, number) => {
+  it("gives a watcher with a selector exactly the events between two selected states", async () => {
+    await fc.assert(fc.property(steps, selection, fc.nat(), (script, selected, number) => {
       const { cache, events, states } = play(script)
       const selector = selectorOf(selected)
       const from = cache.oldest + (number % (cache.revision - cache.oldest + 1))
@@ -98,8 +98,8 @@ describe("the watch cache", () => {
     }))
   })
 
-  it("finds every interested watcher through the index", () => {
-    fc.assert(fc.property(steps, selection, (script, selected) => {
+  it("finds every interested watcher through the index", async () => {
+    await fc.assert(fc.property(steps, selection, (script, selected) => {
       const { events } = play(script)
       const selector = selectorOf(selected)
       for (const event of events) {

@@ -1,5 +1,5 @@
 /** Compares the store with a naive one that keeps a full copy at each revision. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import * as Mvcc from "#impl/etcd/mvcc.ts"
 import type { KeyValue, Operation } from "#impl/ports/etcd.ts"
@@ -39,8 +39,8 @@ const step = (state: State, revision: number, request: typeof txn extends fc.Arb
 }
 
 describe("store", () => {
-  it("matches the naive store at every revision, for reads, transactions and changes", () => {
-    fc.assert(fc.property(fc.array(txn, { maxLength: 40, size: "max" }), (requests) => {
+  it("matches the naive store at every revision, for reads, transactions and changes", async () => {
+    await fc.assert(fc.property(fc.array(txn, { maxLength: 40, size: "max" }), (requests) => {
       const store = Mvcc.make()
       const states: Array<State> = [new Map(), new Map()]
       for (const request of requests) {

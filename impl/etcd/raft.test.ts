@@ -1,5 +1,5 @@
 /** Tests raft alone, with a pool of messages and disks that lose unsynced data. Checks safety after every step. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { electionTimeout_ms, heartbeat_ms } from "#model/limits/etcd.ts"
 import { nextTick_ms, tick } from "#impl/etcd/election.ts"
@@ -329,9 +329,9 @@ const fuzz = (seed: number, steps: number, size: number, parts: Partial<Raft.Raf
 }
 
 describe("random schedules of messages, syncs, crashes and partitions", () => {
-  it("are safe, and most of them commit something", () => {
+  it("are safe, and most of them commit something", async () => {
     let commits = 0
-    fc.assert(fc.property(fc.integer({ min: 1 }), fc.constantFrom(3, 5), (seed, size) => {
+    await fc.assert(fc.property(fc.integer({ min: 1 }), fc.constantFrom(3, 5), (seed, size) => {
       commits += fuzz(seed, 1_500, size).committed.length
     }), { numRuns: 150, seed: 11 })
     expect(commits).toBeGreaterThan(1_000)

@@ -1,11 +1,11 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, test } from "vitest"
 import { perObjectCacheBy } from "#model/objects/per-object-cache.ts"
 
 const objects = Array.from({ length: 6 }, (_, size) => ({ size }))
 
-test("returns the values of the current list after any sequence of changes", () => {
-  fc.assert(fc.property(fc.array(fc.array(fc.constantFrom(...objects))), fc.integer(), (lists, more) => {
+test("returns the values of the current list after any sequence of changes", async () => {
+  await fc.assert(fc.property(fc.array(fc.array(fc.constantFrom(...objects))), fc.integer(), (lists, more) => {
     const cache = perObjectCacheBy((of: { more: number }, { size }: { size: number }) => size + of.more)
     const key = { more }
     for (const list of lists) expect(cache(key).of(list)).toEqual(list.map(({ size }) => size + more))

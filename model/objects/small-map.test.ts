@@ -1,10 +1,10 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { SmallMap } from "#model/objects/small-map.ts"
 
-it("holds what a Map holds, in the same order", () => {
+it("holds what a Map holds, in the same order", async () => {
   const change = fc.tuple(fc.constantFrom("set", "delete"), fc.nat(14), fc.nat(99))
-  fc.assert(fc.property(fc.array(change, { maxLength: 200 }), (changes) => {
+  await fc.assert(fc.property(fc.array(change, { maxLength: 200 }), (changes) => {
     const few = new SmallMap<number, number>()
     const map = new Map<number, number>()
     for (const [what, key, value] of changes) {

@@ -1,12 +1,12 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { interned } from "#model/objects/string-interning.ts"
 
 const join = (first: string, second: string): string => `${first}/${second}`
 
-it("returns what its function returns, whatever was requested before", () => {
+it("returns what its function returns, whatever was requested before", async () => {
   const part = fc.constantFrom("", "a", "b", "a/", "/b")
-  fc.assert(fc.property(fc.array(fc.tuple(part, part)), (asked) => {
+  await fc.assert(fc.property(fc.array(fc.tuple(part, part)), (asked) => {
     const joined = interned(join)
     expect(asked.map((parts) => joined(...parts))).toEqual(asked.map((parts) => join(...parts)))
   }))

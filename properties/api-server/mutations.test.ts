@@ -1,10 +1,11 @@
 /** Whatever a client sends, the API server answers with an object or a Status. It never throws. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { apiVersionOf, kinds, resources } from "#model/kinds.ts"
 import { resolved } from "#model/objects/zero-values.ts"
 import { play } from "#properties/harness/dev/fidelity/replay-requests.ts"
 import { realRecords } from "#traces/fixtures/real.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const numRuns = Number(process.env["PLIMSOLL_CASES"] ?? 20)
 
@@ -68,7 +69,7 @@ const patches = ["application/merge-patch+json", "application/strategic-merge-pa
 
 /** Creates a mutated object, then creates a valid one and writes mutations over it in every way. */
 const requestsFor = (resource, seed, number) => {
-  const dice = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 499 })
+  const dice = drawValues(fc.noBias(fc.nat()), { seed, numRuns: 499 })
   let thrown = 0
   const pick = (below) => dice[thrown++ % dice.length] % below
   const kind = kinds[resource]
@@ -102,7 +103,7 @@ const sent = (requests) => play([account, ...requests].map((request, i) => ({
 })))
 
 it.each(resources)("answers every mutation of valid %s", async (resource) => {
-  const seeds = fc.sample(fc.noBias(fc.integer()), { seed: 42, numRuns })
+  const seeds = drawValues(fc.noBias(fc.integer()), { seed: 42, numRuns })
   const verdicts = await sent(seeds.flatMap((seed, number) => requestsFor(resource, seed, number)))
   const otherCode = ({ differs }) => differs.some((text) => text.startsWith("code"))
   expect(verdicts.filter(({ differs }) => differs.some((text) => text.includes("simulated InternalError")))).toEqual([])

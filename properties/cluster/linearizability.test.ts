@@ -1,5 +1,5 @@
 /** Tests the checker on small fixed histories, and on random ones of a correct or deliberately wrong register. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import type { Event, Line } from "#model/events.ts"
 import { Monitors } from "#properties/harness/engine/check/monitors.ts"
@@ -110,14 +110,14 @@ const run = (choices: ReadonlyArray<number>, stale: boolean): ReadonlyArray<Step
 
 describe("random histories", () => {
   const choices = fc.array(fc.nat(1_000), { minLength: 100, maxLength: 400, size: "max" })
-  it("of a correct register are linearizable", () => {
-    fc.assert(fc.property(choices, (drawn) => {
+  it("of a correct register are linearizable", async () => {
+    await fc.assert(fc.property(choices, (drawn) => {
       expect(check(run(drawn, false))).toEqual([])
     }), { numRuns: 300, seed: 5 })
   })
-  it("of a register with stale reads are not", () => {
+  it("of a register with stale reads are not", async () => {
     let found = 0
-    fc.assert(fc.property(choices, (drawn) => {
+    await fc.assert(fc.property(choices, (drawn) => {
       if (check(run(drawn, true)).length > 0) found++
     }), { numRuns: 50, seed: 6 })
     expect(found).toBeGreaterThan(35)

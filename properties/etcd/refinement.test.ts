@@ -6,6 +6,7 @@ import type { Fault } from "#model/events/faults.ts"
 import { bugs } from "#properties/harness/engine/bugs/etcd.ts"
 import { isUnknown, notAllowed, watchedChanges } from "#properties/testing/refinement.ts"
 import { actions, type ClientHistory, historyOf, type Scenario } from "#properties/testing/store-clients.ts"
+import { runDetails } from "#properties/testing/run-details.ts"
 
 const length_ms = 20_000
 /** The first election is over by then. */
@@ -58,9 +59,9 @@ const outcomesOf = (history: ClientHistory): ReadonlyArray<string> => {
     frames.flatMap((frame) => frame.type === "watchCanceled" ? `watch ${frame.reason}` : []))]
 }
 
-const check = (store: "abstract" | Partial<etcd.Parts>) => {
+const check = async (store: "abstract" | Partial<etcd.Parts>) => {
   const outcomes = new Set<string>()
-  const { errorInstance } = fc.check(fc.property(scenarios, (scenario) => {
+  const { errorInstance } = await runDetails(fc.property(scenarios, (scenario) => {
     const history = historyOf(scenario, store)
     for (const outcome of outcomesOf(history)) outcomes.add(outcome)
     const reason = notAllowed(history)
@@ -73,18 +74,19 @@ describe("the abstract store", () => {
   const hard = ["unanswered", "lost", "stale", "timeout", "noLeader", "compacted", "watch noLeader", "watch compacted"]
 
   it.each([["the real etcd", {}], ["its own endpoints", "abstract"]] as const)(
-    "allows every history of %s, with stale views, outages and unknown outcomes", (_, store) => {
-      const { failure, outcomes } = check(store)
+    "allows every history of %s, with stale views, outages and unknown outcomes", async (_, store) => {
+      const { failure, outcomes } = await check(store)
       expect(failure).toBeUndefined()
       expect(outcomes).toEqual(expect.arrayContaining(hard))
     })
 
-  it("does not allow the reads of a deposed leader (ETCD-18)", () => {
-    expect(check(bugs.find(({ id }) => id === "ETCD-18")!.parts.etcd!).failure).toMatch(/^no order of the requests/)
+  it("does not allow the reads of a deposed leader (ETCD-18)", async () => {
+    const { failure } = await check(bugs.find(({ id }) => id === "ETCD-18")!.parts.etcd!)
+    expect(failure).toMatch(/^no order of the requests/)
   })
 
-  it("does not allow a watch that skips its first revision", () => {
+  it("does not allow a watch that skips its first revision", async () => {
     const watchStart = (requested: number, revision: number) => (requested === 0 ? revision : requested) + 1
-    expect(check({ watchStart }).failure).toMatch(/^no view gives this watch/)
+    expect((await check({ watchStart })).failure).toMatch(/^no view gives this watch/)
   })
 })

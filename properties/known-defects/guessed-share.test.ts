@@ -1,8 +1,9 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { sizesOf } from "#model/controllers/deployment/sizes.ts"
 import { isExcessiveShare } from "#properties/known-defects/guessed-share.ts"
 import { objectOf } from "#properties/testing/outcomes.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const upTo = (max) => fc.integer({ min: 1, max })
 const template = (image) => ({ metadata: { labels: {} }, spec: { containers: [{ name: "main", image }] } })
@@ -33,7 +34,7 @@ const views = fc
 
 it("the cause covers each size with which the rules exceed the limit, and no larger size", () => {
   let excesses = 0
-  for (const view of fc.sample(views, { numRuns: 2_000, seed: 1 })) {
+  for (const view of drawValues(views, { numRuns: 2_000, seed: 1 })) {
     const { replicas, strategy } = view.deployment.spec
     const sizes = sizesOf(view.deployment, view.sets)
     const total = [...sizes.values()].reduce((sum, [size]) => sum + size, 0)

@@ -116,8 +116,8 @@ const services = fc.record({
 }).map((spec) => service(spec.type === "ExternalName" ? { ...spec, clusterIP: undefined } : spec))
 
 describe("kube-proxy and the model", () => {
-  it("agree on any Service with any slices", () => {
-    fc.assert(fc.property(services, slices, (of, all) => {
+  it("agree on any Service with any slices", async () => {
+    await fc.assert(fc.property(services, slices, (of, all) => {
       expect(wrongRules(node, [of], all, written(of, all), zone)).toBeUndefined()
     }), { numRuns: 2_000, seed: 1 })
   })

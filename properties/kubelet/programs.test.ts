@@ -17,8 +17,8 @@ const isWell = (of: Program, path: string, age_ms: number): boolean => {
   return end !== undefined && end.exitCode === 0 && end.after_ms < 1_000
 }
 
-it("both agree on the result at each age, the first success and the longest failure", () => {
-  fc.assert(fc.property(program, fc.constantFrom("/", "/livez"), some_ms, (of, path, from_ms) => {
+it("both agree on the result at each age, the first success and the longest failure", async () => {
+  await fc.assert(fc.property(program, fc.constantFrom("/", "/livez"), some_ms, (of, path, from_ms) => {
     const spec = specOf(path)
     const wellAt = Array.from({ length: 101 }, (_, age_ms) => isWell(of, path, age_ms))
     const failures = failingAges(of, spec)

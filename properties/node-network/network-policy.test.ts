@@ -51,9 +51,9 @@ const pod = (ip) =>
 
 afterEach(() => vi.restoreAllMocks())
 
-it("the packet filter agrees with the specification", () => {
+it("the packet filter agrees with the specification", async () => {
   const verdicts = new Set()
-  fc.assert(
+  await fc.assert(
     fc.property(policies, pod("10.0.1.1"), pod("10.0.2.1"), port, (generated, client, server, number) => {
       const stored = generated.map(({ namespace, spec }, i) => ({
         apiVersion: "networking.k8s.io/v1",

@@ -1,4 +1,4 @@
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { allocate } from "#impl/scheduler/devices/allocator.ts"
 import { Pools } from "#impl/scheduler/devices/pools.ts"
@@ -11,6 +11,7 @@ import { onlyNode } from "#properties/harness/cases/components/shared/devices.ts
 import { ExternalScheduler } from "#properties/testing/external-scheduler.ts"
 import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const driver = "gpu.example.com"
 const node = objectOf("Node", "a")
@@ -51,21 +52,23 @@ it("the allocator and the rules agree on which claims can be met", () => {
   const kinds = fc.constantFrom("exact", "exact", "alternatives", "admin")
   const requests = fc.array(fc.tuple(fc.integer({ min: 1, max: 2 }), fc.nat(2), kinds), { minLength: 1, maxLength: 3 })
   const constraints = fc.subarray([{ ...sameBus, requests: ["r0"] }, sameBus, { matchAttribute: `${driver}/size` }])
-  const results = fc.sample(fc.tuple(sizes, requests, constraints), { seed: 1, numRuns: 500 }).map(([all, ...spec]) => {
-    const view = {
-      pod: podOf("web"),
-      claims: [claimOf("web", ...spec)],
-      classes: [deviceClass],
-      slices: [sliceOf(all)]
+  const results = drawValues(fc.tuple(sizes, requests, constraints), { seed: 1, numRuns: 500 }).map(
+    ([all, ...spec]) => {
+      const view = {
+        pod: podOf("web"),
+        claims: [claimOf("web", ...spec)],
+        classes: [deviceClass],
+        slices: [sliceOf(all)]
+      }
+      const demand = { claims: view.claims, classOf: () => deviceClass, allocated: new Set() }
+      const allocation = allocate(demand, "a", new Pools(view.slices).on({ name: "a", labels: {} }))?.get("web")
+      expect(canMeetClaims(view, view.pod, node)).toBe(allocation !== undefined)
+      if (allocation === undefined) return false
+      const write = { type: "claim.allocated", name: "web", uids: ["web"], node: "a", isProtected: true }
+      expect(unmetBy(specification.chart, view, { ...write, ...allocation.devices })).toEqual([])
+      return true
     }
-    const demand = { claims: view.claims, classOf: () => deviceClass, allocated: new Set() }
-    const allocation = allocate(demand, "a", new Pools(view.slices).on({ name: "a", labels: {} }))?.get("web")
-    expect(canMeetClaims(view, view.pod, node)).toBe(allocation !== undefined)
-    if (allocation === undefined) return false
-    const write = { type: "claim.allocated", name: "web", uids: ["web"], node: "a", isProtected: true }
-    expect(unmetBy(specification.chart, view, { ...write, ...allocation.devices })).toEqual([])
-    return true
-  })
+  )
   expect(new Set(results).size).toBe(2)
 })
 

@@ -18,7 +18,6 @@ import { requestTimeout_ms } from "#model/limits.ts"
 import { conditionOf, type EndState, EndStateTracker, type Stored } from "#properties/harness/engine/run/end-state.ts"
 import { kubectl } from "#properties/testing/kubectl.ts"
 import type { Step } from "#properties/testing/recordings.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 
 export interface Rerun {
   readonly ending: EndState
@@ -72,7 +71,7 @@ type Came = (seen: EndStateTracker) => boolean
 const runs = (count: number): Came => (seen) => {
   const running = seen.of("pods").filter((pod) =>
     pod.metadata.deletionTimestamp === undefined && pod.status?.phase === "Running")
-  const apps = groupBy(running, ({ metadata }) => metadata.labels?.["app"])
+  const apps = Map.groupBy(running, ({ metadata }) => metadata.labels?.["app"])
   return running.length === count || [...apps.values()].some((pods) => pods.length === count)
 }
 const hasEnded = (object: Parameters<typeof conditionOf>[0]): boolean => /Complete|Failed/.test(conditionOf(object))

@@ -43,8 +43,8 @@ export const hexOf = (bytes: Uint8Array): string =>
   Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")
 
 const radixes: Readonly<Record<string, number>> = { b: 2, o: 8, d: 10, x: 16 }
-/** The limit of Intl.NumberFormat in Node 20. */
-const digits_max = 20
+/** The limit of Intl.NumberFormat. */
+const digits_max = 100
 
 const clause = (verb: string, digits: number, value: unknown): string => {
   const type = typeNameOf(value)

@@ -13,7 +13,6 @@ import { constraints } from "#properties/application/diagnosis/constraints.ts"
 import { blame, patchOf, podSpecOf, podSpecPatch, sourceOf } from "#properties/application/diagnosis/templates.ts"
 import type { ApplicationState } from "#properties/application/state.ts"
 import type { Diagnosis, Remedy } from "#properties/framework/diagnosis.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { refOf } from "#properties/framework/object-ref.ts"
 
 /** Bounds on the work for one diagnosis. */
@@ -23,7 +22,7 @@ const triedNodes_max = 3
 const triedRivals_max = 20
 
 const clusterOf = (pods: ReadonlyArray<Pod>, state: ApplicationState, nodes = state.all("nodes")): Cluster => {
-  const byNode = groupBy(pods, ({ spec }) => spec.nodeName ?? "")
+  const byNode = Map.groupBy(pods, ({ spec }) => spec.nodeName ?? "")
   const byName = new Map(nodes.map((node) => [node.metadata.name, node]))
   return new Cluster({
     namespaces: { named: (name) => state.get("namespaces", "", name) },

@@ -21,7 +21,6 @@ import { budgetsOf } from "#properties/application/diagnosis/budgets.ts"
 import { type Explanation, workloadOf } from "#properties/application/forecast/workloads.ts"
 import { diagnoseWorkload } from "#properties/application/diagnosis/creation.ts"
 import { ApplicationState } from "#properties/application/state.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { committed } from "#properties/framework/history.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import { dataLossOf } from "#properties/application/forecast/data-loss.ts"
@@ -313,7 +312,7 @@ export class Harms {
   finish(): void {
     const { state } = this
     if (this.#step === undefined) return
-    const podsByWorkload = groupBy(state.all("pods"), (pod) => this.#workloadOf(pod))
+    const podsByWorkload = Map.groupBy(state.all("pods"), (pod) => this.#workloadOf(pod))
     for (const [subject, tracked] of this.#tracked) {
       for (const kind of tracked.open.keys()) this.find(kind, subject)!.lasted_ms = undefined
       const pods = podsByWorkload.get(subject) ?? []

@@ -10,7 +10,6 @@ import {
   type RouteBackend,
   type RoutingObject
 } from "#properties/application/requests/routes.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { PolicyObjects } from "#properties/node-network/policy-objects.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
@@ -123,7 +122,7 @@ export class NetworkState extends PolicyObjects {
   }
 
   routesTo(service: string): ReadonlyArray<RouteBackend> {
-    this.#routesByService ??= groupBy(this.routing.flatMap(backendsOfRoute), (backend) => backend.service)
+    this.#routesByService ??= Map.groupBy(this.routing.flatMap(backendsOfRoute), (backend) => backend.service)
     return this.#routesByService.get(service) ?? []
   }
 }

@@ -8,7 +8,6 @@
  * earliest response, and one of unknown outcome last. A read takes effect as early as it can. A configuration that has
  * used fewer operations of unknown outcome subsumes one that has used more.
  */
-import { groupBy } from "#properties/framework/group-by.ts"
 
 export interface Operation {
   /** The model's number for the operation and its result. Operations with the same number are interchangeable. */
@@ -73,7 +72,7 @@ const responsesOf = <O extends Operation>(operations: ReadonlyArray<O>) => {
 
 /** The operations of unknown outcome, grouped by what they do. */
 const unknownOf = (operations: ReadonlyArray<Operation>) =>
-  [...groupBy(operations.filter(({ answered }) => answered === undefined), ({ what }) => what)]
+  [...Map.groupBy(operations.filter(({ answered }) => answered === undefined), ({ what }) => what)]
     .map(([what, all]) => ({ what, invoked: all.map(({ invoked }) => invoked).sort((a, b) => a - b) }))
 
 class Visited {

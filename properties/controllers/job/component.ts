@@ -16,7 +16,6 @@ import { isSuccess, type OwnWrite } from "#properties/controller/owner/own-write
 import type { History } from "#properties/framework/history.ts"
 import type { Request } from "#properties/framework/history/requests.ts"
 import type { Component } from "#properties/framework/specification/component.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { isOn } from "#model/kinds/releases.ts"
 
 /** The back-off after one write of the status. */
@@ -127,7 +126,7 @@ const reordered = (view: View): ReadonlyArray<View> => {
   const { owner, pods } = view.cached
   if (owner.spec.backoffLimitPerIndex === undefined) return []
   const failed = pods.filter((pod) => hasFailed(owner, pod))
-  const rivals = [...groupBy(failed, (pod) => indexOf(owner, pod)).values()].flatMap((group) => group.slice(0, -1))
+  const rivals = [...Map.groupBy(failed, (pod) => indexOf(owner, pod)).values()].flatMap((group) => group.slice(0, -1))
   return rivals.map((last) => ({
     ...view,
     cached: { ...view.cached, pods: [...pods.filter((pod) => pod !== last), last] }

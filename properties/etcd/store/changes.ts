@@ -12,7 +12,6 @@ import {
   type Stored,
   type Write
 } from "#properties/etcd/store/history.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 
 export interface Change extends Pick<Write, "key" | "revision" | "value"> {
   readonly write: Write
@@ -78,12 +77,12 @@ export class Changes {
   constructor(entries: ReadonlyArray<Entry>) {
     this.#reads = entriesOf(entries, "read")
     const deletionEvents = entriesOf(entries, "event").filter(({ value }) => value === null)
-    this.#deletionEvents = groupBy(deletionEvents, ({ key }) => key)
+    this.#deletionEvents = Map.groupBy(deletionEvents, ({ key }) => key)
     const sightings = firstSightings(entries)
     const writes = entriesOf(entries, "write").filter(({ outcome }) => outcome !== "conflict")
-    for (const [key, ofKey] of groupBy(writes, (write) => write.key)) {
+    for (const [key, ofKey] of Map.groupBy(writes, (write) => write.key)) {
       const puts = this.#putsIn(ofKey, sightings)
-      const attempts = groupBy(
+      const attempts = Map.groupBy(
         ofKey.filter(({ value }) => value === null),
         ({ expected }) => expected
       )

@@ -5,7 +5,6 @@ import { eventsInOpeningRace, previousValueAtWatchStart } from "#properties/etcd
 import { entriesOf, type Entry, type EntryOf, isInRange } from "#properties/etcd/store/history.ts"
 import { answeredReads, checkContent, compactionFinder } from "#properties/etcd/store/reads.ts"
 import type { Observed, Requirement, Violation } from "#properties/etcd/store/requirement.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 
 type Event = EntryOf<"event">
 
@@ -16,7 +15,7 @@ interface Watch {
 }
 
 export const watchesIn = (entries: ReadonlyArray<Entry>): ReadonlyArray<Watch> => {
-  const byWatch = groupBy(entriesOf(entries, "event", "progress"), ({ client }) => client)
+  const byWatch = Map.groupBy(entriesOf(entries, "event", "progress"), ({ client }) => client)
   return entriesOf(entries, "watch").map((opened) => {
     const received = byWatch.get(opened.client) ?? []
     return { opened, received, events: entriesOf(received, "event") }
@@ -33,7 +32,7 @@ interface Due {
 
 const dueOn = ({ events, opened, received }: Watch, changes: Changes): ReadonlyArray<Due> => {
   const reached = received.reduce((highest, { revision }) => Math.max(highest, revision), 0)
-  const byRevision = groupBy(events, ({ revision }) => revision)
+  const byRevision = Map.groupBy(events, ({ revision }) => revision)
   const isDue = ({ isExact, key, revision, write }: Change): boolean =>
     revision <= reached && (isExact ? revision : write.expected + 1) >= opened.start && isInRange(key, opened)
   return changes.all.filter(isDue).map((change) => {
@@ -67,7 +66,7 @@ export const watchOrdered: Requirement = {
   *check({ changes, entries }) {
     const changeOf = ({ key, revision }: Event): Change | undefined => changes.at(key, revision)
     for (const { events, opened } of watchesIn(entries)) {
-      const byRevision = groupBy(events, ({ revision }) => revision)
+      const byRevision = Map.groupBy(events, ({ revision }) => revision)
       for (const [index, event] of events.entries()) {
         const before = events[index - 1]
         const mayShare = byRevision

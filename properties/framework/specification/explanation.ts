@@ -5,7 +5,6 @@
 import type { AnyStateMachine } from "xstate"
 import { type Difference, type NamedObject, objectText, valueText } from "#model/difference.ts"
 import { type AnyWrite, conditionNamed, rulesOf, stateFor, type Unmet, unmetBy } from "#model/specification.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { type Path, pathText, type Read, recordingReads } from "#properties/framework/specification/reads.ts"
 
 export interface Explained extends Unmet {
@@ -107,7 +106,7 @@ const factsText = (inputs: Inputs, reads: ReadonlyArray<Read>): string => {
     .map(({ path, value }) => ({ ...placeOf(inputs, path), value }))
     .filter(({ field }) => field !== "metadata.name")
     .slice(0, fieldsShown_max)
-  const texts = [...groupBy(facts, ({ object }) => object)].map(([object, own]) => {
+  const texts = [...Map.groupBy(facts, ({ object }) => object)].map(([object, own]) => {
     const fields = own.map(({ field, value }) => `${field} is ${valueText(value)}`).join(", ")
     return object === undefined ? fields : `in ${objectText(object)}, ${fields}`
   })

@@ -7,6 +7,7 @@ import { inputOfScenario } from "#properties/harness/falsify/scenario-input.ts"
 import { always, eventually, holds, Inconclusive, leadsTo, scenario, sometimes, Violated } from "#properties/library.ts"
 import { copyOfCases, inDirectory } from "#properties/testing/cases.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
+import { runDetails } from "#properties/testing/run-details.ts"
 
 const containers = (image = "web:1", fields = {}) => [{ name: "main", image, ...fields }]
 const pod = (name, spec = {}) => ({
@@ -210,18 +211,18 @@ it.each([
   expect(() => leadsTo({ ...about, while: () => true, within_ms: 1, ...fields })).toThrow(message)
 })
 
-it("fast-check skips an input of `holds` that has no case, and fails if no input has one", () => {
+it("fast-check skips an input of `holds` that has no case, and fails if no input has one", async () => {
   const objects = [{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "c" } }, pod("p")]
   const inputs = objects.map((apply) => inputOfScenario({ cluster: { nodes: 1 }, steps: [{ apply }] }))
   const checked = (values) =>
-    fc.check(fc.property(fc.constantFrom(...values), holds([always({ ...about, check: () => true })])), {
+    runDetails(fc.property(fc.constantFrom(...values), holds([always({ ...about, check: () => true })])), {
       examples: [[inputs[0]]],
       numRuns: 2,
       maxSkipsPerRun: 3,
       seed: 1
     })
-  expect(checked([inputs[1]])).toMatchObject({ failed: false, numSkips: 1 })
-  expect(checked([inputs[0]])).toMatchObject({ failed: true, numRuns: 0 })
+  expect(await checked([inputs[1]])).toMatchObject({ failed: false, numSkips: 1 })
+  expect(await checked([inputs[0]])).toMatchObject({ failed: true, numRuns: 0 })
 })
 
 it("`holds` refuses properties of which it can check none", () => {

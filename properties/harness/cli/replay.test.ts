@@ -9,6 +9,7 @@ import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { scenario } from "#properties/library.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { served } from "#properties/testing/served.ts"
+import { runDetails } from "#properties/testing/run-details.ts"
 
 const previous = process.cwd()
 const directory = newDirectory()
@@ -152,7 +153,7 @@ it("a TypeScript controller's trace replays with the module that exports the con
   const { fragile } = await loadUserModule("fragile.mjs", "--file")
   const step = fc.constant({ verb: "create", resource: "configmaps", object: { metadata: { name: "a" } } })
   const property = fc.property(controllerInput(fragile, { step }), controllerHolds(fragile, [], { out: "hosted" }))
-  expect(fc.check(property, { seed: 1, endOnFailure: true }).failed).toBe(true)
+  expect((await runDetails(property, { seed: 1, endOnFailure: true })).failed).toBe(true)
   const command = "replay hosted/fragile-custom-controller.no-exception.ndjson"
   await ends(command, 64, /npx plimsoll replay \S+ --file MODULE/)
   await ends(`${command} --file fragile.mjs`, 0, same)

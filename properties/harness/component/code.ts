@@ -1,6 +1,5 @@
 /** The blocks of the programs under test, and how near each is to the lines that changed. */
 import { Effect } from "effect"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { type ChangedFile, placedLines } from "#properties/harness/external/go/changed-lines.ts"
 import { type Block, isGenerated, listBlocks, packageOf } from "#properties/harness/external/go/coverage.ts"
 import { hasCounters } from "#properties/harness/external/program.ts"
@@ -35,7 +34,7 @@ export const functionInKey = (key: string): string => key.slice(0, key.lastIndex
 
 /** A line may belong to a function and to none of its blocks, as a closing brace does. */
 const changedFunctions = (changes: ReadonlyArray<ChangedFile>, blocks: ReadonlyArray<Block>): ReadonlySet<string> => {
-  const spans = Array.from(groupBy(blocks, functionOf).values(), (own) => ({
+  const spans = Array.from(Map.groupBy(blocks, functionOf).values(), (own) => ({
     ...own[0]!,
     startLine: Math.min(...own.map(({ startLine }) => startLine)),
     endLine: Math.max(...own.map(({ endLine }) => endLine)) + 1

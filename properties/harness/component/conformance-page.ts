@@ -1,5 +1,4 @@
 /** The conformance report as one page of HTML. It has no script, and loads nothing. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import { count, plural, sumOf, total } from "#properties/harness/engine/counts.ts"
 import type { PackageShare } from "#properties/harness/external/go/coverage.ts"
 import { percent, shareText } from "#properties/harness/external/coverage-report.ts"
@@ -146,7 +145,7 @@ const table = (rows: ReadonlyArray<Row>, specUrl: string | undefined): Content =
 }
 
 const tallyText = (rows: ReadonlyArray<Row>): string =>
-  [...groupBy(rows, ({ status }) => status)].map(([status, group]) => `${group.length} ${status}`).join(", ")
+  [...Map.groupBy(rows, ({ status }) => status)].map(([status, group]) => `${group.length} ${status}`).join(", ")
 
 const counts = (requirements: ReadonlyArray<Row>): Content => {
   const items = (["passed", "failed", "not met", "not exercised"] as const).map((status) => {
@@ -159,7 +158,7 @@ const counts = (requirements: ReadonlyArray<Row>): Content => {
 }
 
 const requirementsSection = (rows: ReadonlyArray<Row>, specUrl: string | undefined): Content => {
-  const groups = [...groupBy(rows, ({ id }) => id.split(".")[0]!)]
+  const groups = [...Map.groupBy(rows, ({ id }) => id.split(".")[0]!)]
   return html`<h2 id="requirements">Requirements</h2>
     <p>
       A requirement has passed if it had at least one case and no violation. That is evidence from these runs, and no
@@ -256,7 +255,7 @@ const defectsSection = (defects: ReadonlyArray<MetDefect>): Content => {
 }
 
 const internalSection = (rows: ReadonlyArray<Row>, specUrl: string | undefined): Content => {
-  const items = [...groupBy(rows, ({ reason }) => reason ?? "")].map(
+  const items = [...Map.groupBy(rows, ({ reason }) => reason ?? "")].map(
     ([mechanism, group]) =>
       html`<details>
         <summary>${sentence(mechanism)} <span class="muted">${group.length}</span></summary>
@@ -293,7 +292,7 @@ const caseHtml = ({ id, message, name, property, reason, sharedViolation, status
 
 const suiteSection = (cases: ReadonlyArray<CaseRow>): Content => {
   const hasSeveral = new Set(cases.map(({ component }) => component)).size > 1
-  const groups = groupBy(cases, ({ component, group }) => (hasSeveral ? `${component}: ${group}` : group))
+  const groups = Map.groupBy(cases, ({ component, group }) => (hasSeveral ? `${component}: ${group}` : group))
   const items = Array.from(groups, ([title, rows]) => {
     const content = html`<summary><b>${title}</b> <span class="muted">${statusCounts(rows)}</span></summary>
       <table class="cases">

@@ -1,5 +1,4 @@
 /** Says in a report which of the program's requests the API server has refused. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { ObjectRef } from "#properties/framework/object-ref.ts"
 import type { RunRecord } from "#properties/harness/component/tally.ts"
 import type { Broken } from "#properties/harness/engine/check/violation.ts"
@@ -19,7 +18,7 @@ const requestsIn = (refusals: ReadonlyArray<Refusal>): number => sumOf(refusals,
 
 /** One line for each kind of request and outcome, the most frequent first. */
 const linesOf = (refusals: ReadonlyArray<Refusal>, isVerbose: boolean): ReadonlyArray<string> => {
-  const kinds = [...groupBy(refusals, (refusal) => `${requestText(refusal)} ${refusal.code}`).values()]
+  const kinds = [...Map.groupBy(refusals, (refusal) => `${requestText(refusal)} ${refusal.code}`).values()]
   const lines = kinds
     .toSorted((a, b) => requestsIn(b) - requestsIn(a))
     .map((kind) => `${count(requestsIn(kind))} × ${refusalText(kind[0]!)}`)

@@ -1,5 +1,4 @@
 /** The violations of clusters with several cases. Each is the fault of one case only if that case also fails alone. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Sighting, SmallestSet } from "#properties/harness/component/smallest-set.ts"
 import type { Broken } from "#properties/harness/engine/check/violation.ts"
 import { count, plural } from "#properties/harness/engine/counts.ts"
@@ -60,7 +59,7 @@ export class SharedViolations {
    */
   get unexplained(): ReadonlyArray<ReadonlyArray<Sighting>> {
     const open = this.#sightings.filter((sighting) => !this.isExplained(sighting))
-    const byRun = groupBy(open, ({ outcome }) => outcome)
+    const byRun = Map.groupBy(open, ({ outcome }) => outcome)
     const failing = ({ cases }: Sighting): number => cases.filter((one) => this.#ownViolations.has(one)).length
     const blamed = ({ outcome }: Sighting): number => new Set(byRun.get(outcome)!.map(({ owner }) => owner)).size
     const isAlone = ({ cases }: Sighting): number => Number(cases.length === 1)
@@ -71,7 +70,7 @@ export class SharedViolations {
         blamed(b) - blamed(a) ||
         a.cases[0]!.id.localeCompare(b.cases[0]!.id)
     )
-    return [...groupBy(sorted, ({ broken }) => isExit(broken)).values()]
+    return [...Map.groupBy(sorted, ({ broken }) => isExit(broken)).values()]
   }
 }
 

@@ -1,5 +1,4 @@
 /** Decides which cases each violation of a suite belongs to, and adds the failures to the tally. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Plan, Session } from "#properties/harness/component/campaign.ts"
 import { comparedWithOlder, isAllowed } from "#properties/harness/component/comparison.ts"
 import type { Outcome } from "#properties/harness/component/player.ts"
@@ -109,7 +108,7 @@ export class SuiteFailures {
   async #countOwn({ outcome, owner, violations }: OwnFailure): Promise<void> {
     // Late work and a wrong end state often follow from the first violation. Another wrong write has its own cause.
     const causes = violations.filter((broken, index) => index === 0 || isWrongWrite(broken) || isExit(broken))
-    for (const [first, ...others] of groupBy(causes, ({ id }) => id).values()) {
+    for (const [first, ...others] of Map.groupBy(causes, ({ id }) => id).values()) {
       await this.#count(this.originOf(owner), [owner], first!, outcome)
       for (const other of others) this.#session.tally.causes.add(other, `case ${owner.id}`, this.#plan.cast.waived)
     }

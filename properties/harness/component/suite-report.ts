@@ -1,5 +1,4 @@
 /** The parts of a component's report about its suite. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { SuiteOutcome } from "#properties/harness/component/suite-campaign.ts"
 import type { SuiteChoice } from "#properties/harness/component/suite-choice.ts"
 import { count, plural } from "#properties/harness/engine/counts.ts"
@@ -57,7 +56,7 @@ const lineOf = ({ id, name, reason, status }: CaseRow): string =>
 const shortList = (rows: ReadonlyArray<CaseRow>): ReadonlyArray<string> => {
   const failed = withStatus(rows, "failed")
   const more = failed.length - listedCases_max
-  const byReason = groupBy(withStatus(rows, "skipped"), ({ reason }) => reason)
+  const byReason = Map.groupBy(withStatus(rows, "skipped"), ({ reason }) => reason)
   return [
     ...failed.slice(0, listedCases_max).map(lineOf),
     ...(more > 0 ? [`${count(more)} more failed; --verbose lists every case`] : []),
@@ -101,7 +100,7 @@ export const suiteUndecided = ({ results }: SuiteOutcome): ReadonlyArray<string>
     result.status === "skipped" && result.isOpen ? [{ id, reason: result.reason }] : []
   )
   return Array.from(
-    groupBy(open, ({ reason }) => reason),
+    Map.groupBy(open, ({ reason }) => reason),
     ([reason, [first, ...others]]) =>
       `${reason} (case ${first!.id}${others.length === 0 ? "" : `, and ${count(others.length)} more`})`
   )

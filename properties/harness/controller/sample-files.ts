@@ -1,6 +1,5 @@
 /** Reads a controller's manifests, without the objects and files of a samples folder that are no samples. */
 import { isDefinition, locate } from "#model/kinds/catalogue.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import { manifestsOfParts, type ReadOptions, type ReadPart, readParts } from "#properties/harness/manifests/render.ts"
@@ -47,7 +46,7 @@ export const readWithSamples = (
 ): ReadonlyArray<Manifest> => {
   const parts = readParts(paths, options)
   const definitions = definitionsIn(parts)
-  const kept = [...groupBy(parts, ({ directory, path }) => directory ?? path).values()].flatMap((own) => {
+  const kept = [...Map.groupBy(parts, ({ directory, path }) => directory ?? path).values()].flatMap((own) => {
     const isSamplesFolder = own[0]!.directory !== undefined && definitions.length > 0 && definitionsIn(own).length === 0
     return isSamplesFolder ? samplesIn(own, definitions, onSkipped) : own
   })

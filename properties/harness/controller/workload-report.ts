@@ -1,7 +1,6 @@
 /** The parts of a controller's report about its installation, its samples and the generated sequences. */
 import { isDefinition } from "#model/kinds/catalogue.ts"
 import { isStandIn } from "#properties/harness/manifests/application/stand-in-definitions.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { count, plural } from "#properties/harness/engine/counts.ts"
 import type { ControllerInput } from "#properties/harness/controller/input.ts"
 import { sourceOf } from "#properties/harness/manifests/sources.ts"
@@ -52,7 +51,7 @@ export const addedNotes = ({ baseline: { added, movedTo } }: Campaign, isVerbose
 
 /** The paths of the fields, by outcome. */
 export const fieldsByOutcome = ({ exploration }: Campaign): Readonly<Record<FieldOutcome, ReadonlyArray<string>>> => {
-  const groups = groupBy(exploration?.coverage.outcomes ?? [], ([, outcome]) => outcome)
+  const groups = Map.groupBy(exploration?.coverage.outcomes ?? [], ([, outcome]) => outcome)
   const lists = fieldOutcomes.map((outcome) => [outcome, (groups.get(outcome) ?? []).map(([field]) => field)])
   return Object.fromEntries(lists) as Record<FieldOutcome, ReadonlyArray<string>>
 }

@@ -1,7 +1,7 @@
-/** The package as a user gets it: from the tarball and from a git URL, in an empty project, on each supported Node. */
+/** The package as a user gets it: from the tarball and from a git URL, in an empty project. */
 import { spawn, spawnSync } from "node:child_process"
 import { hash } from "node:crypto"
-import { cpSync, existsSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from "node:fs"
+import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs"
 import { basename, delimiter, join } from "node:path"
 import { globSync } from "tinyglobby"
 import { beforeAll, describe, expect, it } from "vitest"
@@ -12,19 +12,11 @@ import { itUnlessSampled, sampleOf } from "#properties/testing/sample.ts"
 
 const { devDependencies, exports } = JSON.parse(readFileSync(packageFile("package.json"), "utf8"))
 
-/** An environment in which `node` is the given one, and in which nothing refers to this checkout. */
-const environmentOf = (name) => {
-  const found = spawnSync(name, ["--print", "process.execPath"], { encoding: "utf8" })
-  if (found.status !== 0) throw new Error(`${name} is not on the PATH: run .ci/install-tools`)
-  const bin = newDirectory()
-  symlinkSync(found.stdout.trim(), join(bin, "node"))
-  const path = process.env.PATH.split(delimiter).filter((entry) => !entry.startsWith(packageFile(".")))
-  const inherited = Object.entries(process.env)
-    .filter(([key]) => !/^(VITEST|NODE_OPTIONS|FORCE_COLOR|npm_(package|lifecycle|config_local_prefix|node))/.test(key))
-  return { ...Object.fromEntries(inherited), NO_COLOR: "1", PATH: [bin, ...path].join(delimiter) }
-}
-const nodes = { 20: environmentOf("node20"), 22: environmentOf("node22"), 24: environmentOf("node24"),
-  26: environmentOf(process.execPath) }
+const path = process.env.PATH.split(delimiter).filter((entry) => !entry.startsWith(packageFile(".")))
+const inherited = Object.entries(process.env)
+  .filter(([key]) => !/^(VITEST|NODE_OPTIONS|FORCE_COLOR|npm_(package|lifecycle|config_local_prefix|node))/.test(key))
+/** An environment in which nothing refers to this checkout. */
+const outside = { ...Object.fromEntries(inherited), NO_COLOR: "1", PATH: path.join(delimiter) }
 
 const shell = (cwd, env, command) => {
   const { status, stderr, stdout } = spawnSync("sh", ["-c", command], { cwd, env, encoding: "utf8" })
@@ -36,10 +28,10 @@ const succeeds = (cwd, env, command) => {
   return output
 }
 
-/** An empty CommonJS project, as `npm init` makes it, with the package installed under Node 20. */
+/** An empty CommonJS project, as `npm init` makes it, with the package installed. */
 const projectWith = (source) => {
   const project = newDirectory()
-  succeeds(project, nodes[20], `npm init --yes && npm install --no-audit --no-fund ${source}`)
+  succeeds(project, outside, `npm init --yes && npm install --no-audit --no-fund ${source}`)
   cpSync(join(project, "node_modules/plimsoll/examples/scope/scope.ts"), join(project, "scope.ts"))
   cpSync(join(project, "node_modules/plimsoll/examples/vitest"), join(project, "vitest"), { recursive: true })
   writeFileSync(join(project, "vitest/package.json"), JSON.stringify({ type: "module" }))
@@ -78,7 +70,7 @@ beforeAll(() => {
   cpSync(packageFile("."), directory, { recursive: true, filter: (path) =>
     !["node_modules", ".git", ".ci"].some((skipped) => path === packageFile(skipped)) })
   writeFileSync(join(directory, "package.json"), JSON.stringify(manifest))
-  const tarball = succeeds(directory, nodes[20], "npm pack --silent").trim()
+  const tarball = succeeds(directory, outside, "npm pack --silent").trim()
   packed = join(directory, tarball)
   project = projectWith(packed)
   fromTarball = installedIn(project)
@@ -101,54 +93,42 @@ describe("the tarball", () => {
   })
   it("runs the manual's scope where it is installed", () => {
     const command = `${plimsoll} model-check --file node_modules/plimsoll/examples/scope/lock.ts`
-    for (const env of [nodes[20], nodes[26]]) {
-      expect(shell(project, env, command)).toEqual({ status: 1, output: expect.stringMatching(/^violated: /m) })
-    }
+    expect(shell(project, outside, command)).toEqual({ status: 1, output: expect.stringMatching(/^violated: /m) })
   })
-  it("runs every command on every Node, and writes the same bytes", () => {
-    const inputs = packageFile("traces/fixtures/digest-inputs.ndjson.gz")
-    const outputs = sampleOf(Object.entries(nodes), 3).map(([version, env]) => {
-      expect(succeeds(project, env, "node --version")).toMatch(`v${version}.`)
-      runsEveryCommand(project, env)
-      const count = ["20", "26"].includes(version) ? 8 : 2
-      const digests = succeeds(project, env, `gzip -dc ${inputs} | head -n ${count} | ${plimsoll} digest`)
-        .match(/^.* sha256 .*$/gm)
-      expect(digests).toHaveLength(count)
-      // The results of `check` show that the generators agree too.
-      const results = globSync("plimsoll-out/results*", { cwd: project, absolute: true }).sort()
-        .map((file) => readFileSync(file, "utf8").match(/"ran".*/)[0].replace(/"wall_ms":[\d.]+/, ""))
-      return { digests, results }
-    })
-    expect(outputs[0].results).toHaveLength(2)
-    expect(outputs).toEqual(outputs.map(({ digests }) =>
-      ({ ...outputs[0], digests: outputs[0].digests.slice(0, digests.length) })))
+  it("runs every command, and writes the same bytes as the checkout", () => {
+    runsEveryCommand(project, outside)
+    const inputs = `gzip -dc ${packageFile("traces/fixtures/digest-inputs.ndjson.gz")} | head -n 4`
+    const digestsOf = (command) => succeeds(project, outside, `${inputs} | ${command} digest`).match(/^.* sha256 .*$/gm)
+    const installed = digestsOf(plimsoll)
+    expect(installed).toHaveLength(4)
+    expect(installed).toEqual(digestsOf(`node ${packageFile("properties/main.ts")}`))
   })
-  it("has the whole corpus, runs a shard of it, and checks its own determinism, on Node 20", () => {
-    expect(succeeds(project, nodes[20], `${plimsoll} check --seed 1 --runs 1 --shard 1/16 --out shard`))
+  it("has the whole corpus, runs a shard of it, and checks its own determinism", () => {
+    expect(succeeds(project, outside, `${plimsoll} check --seed 1 --runs 1 --shard 1/16 --out shard`))
       .toContain("1 from the corpus")
     const corpus = globSync(["traces/regressions/*.json", "properties/harness/engine/generators/corpus.ndjson"],
       { cwd: packageFile(".") })
     expect(Object.keys(fromTarball.files)).toEqual(expect.arrayContaining(corpus))
-    succeeds(project, nodes[20], `${plimsoll} check --seed 1 --runs 1 --no-examples --self-check`)
+    succeeds(project, outside, `${plimsoll} check --seed 1 --runs 1 --no-examples --self-check`)
   })
-  it("loads every exported module on Node 20", () => {
+  it("loads every exported module", async () => {
     const modules = Object.keys(exports).filter((path) => path !== "./package.json")
     const imports = modules.map((path) => `import "${path.replace(".", "plimsoll")}"`)
     writeFileSync(join(project, "all.mjs"), `${imports.join("\n")}
       import { holds, properties, runInput } from "plimsoll"
-      import fc from "fast-check"
-      fc.assert(fc.property(runInput(), holds(properties)), { numRuns: 1, seed: 1 })
+      import * as fc from "fast-check"
+      await fc.assert(fc.property(runInput(), holds(properties)), { numRuns: 1, seed: 1 })
       console.log("held")`)
-    expect(succeeds(project, nodes[20], "node --no-warnings all.mjs")).toBe("held\n")
+    expect(succeeds(project, outside, "node --no-warnings all.mjs")).toBe("held\n")
   })
   it("does not export the model's other modules", () => {
     const program = `import("plimsoll/model/cluster.ts").catch(({ code }) => console.log(code))`
     writeFileSync(join(project, "internal.mjs"), program)
-    expect(succeeds(project, nodes[20], "node internal.mjs")).toBe("ERR_PACKAGE_PATH_NOT_EXPORTED\n")
+    expect(succeeds(project, outside, "node internal.mjs")).toBe("ERR_PACKAGE_PATH_NOT_EXPORTED\n")
   })
   it("ends a campaign and its workers on SIGTERM", async () => {
     const child = spawn(join(project, plimsoll),
-      ["check", "--minutes", "5", "--jobs", "2", "--out", "stopped"], { cwd: project, env: nodes[20], stdio: "ignore" })
+      ["check", "--minutes", "5", "--jobs", "2", "--out", "stopped"], { cwd: project, env: outside, stdio: "ignore" })
     const out = join(project, "stopped")
     const results = () => !existsSync(out) ? [] : readdirSync(out).filter((file) => file.startsWith("results"))
       .map((file) => readFileSync(join(out, file), "utf8"))
@@ -158,12 +138,12 @@ describe("the tarball", () => {
     expect(results().map((text) => text.includes("\"isAborted\":true"))).toEqual([true, true])
   })
   it("runs the vitest examples, and has types that resolve", () => {
-    succeeds(project, nodes[22], `npm install --no-audit --no-fund vitest@${devDependencies.vitest} ` +
+    succeeds(project, outside, `npm install --no-audit --no-fund vitest@${devDependencies.vitest} ` +
       `typescript@${devDependencies.typescript}`)
     const examples = ["cluster", "commands", "effect", "own-inputs"].map((name) => `vitest/${name}.test.ts`).join(" ")
-    expect(succeeds(project, nodes[22], `npx vitest run --no-isolate --maxWorkers 1 ${examples}`))
+    expect(succeeds(project, outside, `npx vitest run --no-isolate --maxWorkers 1 ${examples}`))
       .toMatch(/Tests +5 passed \(5\)/)
-    expect(succeeds(project, nodes[22], "npx vitest run website.test.ts -t 'same seed'")).toMatch(/1 passed/)
+    expect(succeeds(project, outside, "npx vitest run website.test.ts -t 'same seed'")).toMatch(/1 passed/)
     writeFileSync(join(project, "types.mts"), `
       import * as fc from "fast-check"
       import { holds, properties, runInput, type RunInput } from "plimsoll"
@@ -181,7 +161,7 @@ describe("the tarball", () => {
       Cluster.use((cluster) => cluster.step({ scale: { target: "deployment/web", replica: 1 } }))
       // @ts-expect-error The same for the generated types of the API.
       export const nodeName = (pod: Pod): number | undefined => pod.spec.nodeName`)
-    succeeds(project, nodes[22], "npx tsc --checkers 1 --strict --module nodenext --noEmit types.mts scope.ts " +
+    succeeds(project, outside, "npx tsc --checkers 1 --strict --module nodenext --noEmit types.mts scope.ts " +
       `controller/website.ts ${examples}`)
   })
 })
@@ -195,9 +175,8 @@ const withManager = (name, env) => {
 const commandIn = (page, pattern) => pattern.exec(readFileSync(packageFile(page), "utf8"))[1]
 
 describe("the manual's command for a git URL", () => {
-  const versions = sampleOf([[12, 24], [11, 22], [10, 20]], 3)
-  it.each(versions)("builds the files of the tarball with npm %i on Node %i", (npm, node) => {
-    const env = withManager(`npm${npm}`, nodes[node])
+  it.each(sampleOf([12, 11], 2))("builds the files of the tarball with npm %i", (npm) => {
+    const env = withManager(`npm${npm}`, outside)
     const repository = sourceCopy()
     succeeds(repository, env, "git init -q && git config core.compression 0 && git add --all --force && " +
       "git -c user.name=test -c user.email=test@example.com commit -qm test")
@@ -213,7 +192,7 @@ describe("the manual's command for a git URL", () => {
 
 describe("pnpm", () => {
   it("installs the tarball with the manual's command", () => {
-    const env = withManager("pnpm12", nodes[24])
+    const env = withManager("pnpm12", outside)
     const directory = newDirectory()
     cpSync(packed, join(directory, basename(packed)))
     writeFileSync(join(directory, "package.json"), "{}")
@@ -221,7 +200,7 @@ describe("pnpm", () => {
     expect(succeeds(directory, env, `pnpm exec plimsoll replay ${golden}`)).toMatch(/^same: /)
   })
   itUnlessSampled("installs and builds a checkout, which names the build while it lacks one", () => {
-    const env = withManager("pnpm12", nodes[24])
+    const env = withManager("pnpm12", outside)
     const checkout = sourceCopy()
     const page = "node properties/plimsoll.js show traces/golden.ndjson --html page.html"
     succeeds(checkout, env, "pnpm install --ignore-scripts")

@@ -50,7 +50,8 @@ const test = (header, open, close) => `
   const none = always({ id: "mine.none", says: "a claim", each: "configmaps.created", check: () => "is there" })
   const retries = Effect.gen(function* () {
     const cluster = yield* Cluster
-    yield* cluster.inject(fc.sample(fault(cluster.topology), { seed: 1, numRuns: 1 })[0]!)
+    const [drawn] = yield* Effect.promise(() => fc.sample(fault(cluster.topology), { seed: 1, numRuns: 1 }))
+    yield* cluster.inject(drawn!)
     yield* cluster.step({ loseControlPlane: { for: "1m" } })
     const nodes = yield* Effect.retry(cluster.list("nodes"), Schedule.spaced("10 seconds"))
     expect(nodes).toHaveLength(2)
@@ -68,11 +69,11 @@ const test = (header, open, close) => `
 
 const oldestAndNewest = [
   [
-    "effect@4.1.0 xstate@5.33.0 fast-check@4.0.0",
+    "effect@4.1.0 xstate@5.33.0 fast-check@5.0.1",
     test('import { expect, it } from "vitest"', "it(", (effect) => `Effect.runPromise(${effect})`)
   ],
   [
-    "effect@4.2.3 xstate@5.33.4 fast-check@4.11.1 @effect/vitest@4.2.3",
+    "effect@4.2.3 xstate@5.33.5 fast-check@5.0.1 @effect/vitest@4.2.3",
     test('import { expect, it } from "@effect/vitest"', "it.effect(", (effect) => effect)
   ]
 ]

@@ -36,6 +36,7 @@ import type { Example } from "#properties/harness/engine/generators/corpus.ts"
 import { openResources } from "#properties/harness/engine/generators/operations/open-kinds.ts"
 import type { RunInput, Swarm, Topology, Worker } from "#properties/harness/engine/generators/run-input.ts"
 import { withExistingTargets } from "#properties/harness/engine/generators/existing-targets.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const zones = ["zone-a", "zone-b", "zone-c"] as const
 const worker = (i: number, areas: number, on: Swarm): fc.Arbitrary<Worker> =>
@@ -188,12 +189,12 @@ const everyKind: Swarm = new Set([...features.keys()].filter((feature) => featur
 export const generateFaults = (
   seed: number, topology: Topology, operationTimes: ReadonlyArray<number>, safety_ms: number, maxFaults: number
 ): ReadonlyArray<Fault> =>
-  fc.sample(fc.noBias(faultsOf(everyKind, topology, operationTimes, safety_ms, maxFaults)),
+  drawValues(fc.noBias(faultsOf(everyKind, topology, operationTimes, safety_ms, maxFaults)),
     { seed, numRuns: 1 })[0]!
 
 /** The value that the campaign with this seed generates for run `index`. */
 export const nth = <T>(arbitrary: fc.Arbitrary<T>, seed: number, index: number): T =>
-  fc.sample(fc.noBias(arbitrary), { seed: (seed ^ Math.imul(index + 1, 0x9e37_79b1)) | 0, numRuns: 1 })[0]!
+  drawValues(fc.noBias(arbitrary), { seed: (seed ^ Math.imul(index + 1, 0x9e37_79b1)) | 0, numRuns: 1 })[0]!
 
 /** Run `index` of a campaign. It depends only on the seed, the index and the options. */
 export const generateRun = (seed: number, index: number, options: Options = {}): RunInput =>
@@ -205,6 +206,6 @@ export const generateWholeRun = (seed: number, index: number, options: Options =
 
 /** The nth variation of a corpus entry. It does not depend on other entries or on feedback. */
 export const generateVariation = (seed: number, { input, name }: Omit<Example, "isHint">, nth: number): RunInput =>
-  fc.sample(fc.noBias(swarm(largeOnly).chain((on) => variationOf(on, input))), {
+  drawValues(fc.noBias(swarm(largeOnly).chain((on) => variationOf(on, input))), {
     seed: new Chance(seed).stream("campaign/variation", `${name} ${nth}`).next() | 0, numRuns: 1
   })[0]!

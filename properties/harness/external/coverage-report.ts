@@ -1,6 +1,5 @@
 /** The parts of a report about the statements of a Go program that ran. */
 import { basename, dirname } from "node:path"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { count, plural } from "#properties/harness/engine/counts.ts"
 import { type ChangedFile, type ChangedLines, changedLines } from "#properties/harness/external/go/changed-lines.ts"
 import {
@@ -63,7 +62,7 @@ export const unreachedText = ({ total, unreached }: ChangedLines): string =>
   `${count(unreached.length)} of ${plural(total, "changed line")} never ran`
 
 export const changedRows = (changed: ChangedLines, isVerbose: boolean): ReadonlyArray<string> => {
-  const files = [...groupBy(changed.unreached, ({ file }) => file)].map(
+  const files = [...Map.groupBy(changed.unreached, ({ file }) => file)].map(
     ([file, own]) => `  ${shortPath(file)}: ${rangesOf(own.map(({ line }) => line))}`
   )
   const others =

@@ -1,6 +1,8 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { always, holds, runInput } from "#properties/library.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
+import { runDetails } from "#properties/testing/run-details.ts"
 
 const ordered = always({
   id: "mine.ordered",
@@ -16,23 +18,23 @@ const named = always({
 })
 
 const parameters = { seed: 1, numRuns: 25, endOnFailure: true }
-const sampled = (inputs) => fc.sample(inputs, { seed: 1, numRuns: 3 })
+const sampled = (inputs) => drawValues(inputs, { seed: 1, numRuns: 3 })
 
-it("generates the same inputs for `for`, whatever holds() was called with", () => {
+it("generates the same inputs for `for`, whatever holds() was called with", async () => {
   const expected = sampled(runInput({ for: [ordered] }))
   const inputs = runInput({ for: [ordered] })
   holds([named])
   expect(sampled(inputs)).toEqual(expected)
   expect(sampled(runInput({ for: [named] }))).not.toEqual(expected)
-  expect(fc.check(fc.property(inputs, holds([ordered])), parameters).failed).toBe(true)
+  expect((await runDetails(fc.property(inputs, holds([ordered])), parameters)).failed).toBe(true)
 })
 
-it("checks no property on an input that a shared arbitrary generated for another", () => {
+it("checks no property on an input that a shared arbitrary generated for another", async () => {
   const shared = runInput()
-  fc.assert(fc.property(shared, holds([named])), { seed: 1, numRuns: 2 })
-  const first = fc.check(fc.property(shared, holds([ordered])), { ...parameters, maxSkipsPerRun: 0 })
+  await fc.assert(fc.property(shared, holds([named])), { seed: 1, numRuns: 2 })
+  const first = await runDetails(fc.property(shared, holds([ordered])), { ...parameters, maxSkipsPerRun: 0 })
   expect(first).toMatchObject({ numRuns: 0, numSkips: 1 })
-  expect(fc.check(fc.property(shared, holds([ordered])), parameters).counterexample).not.toBeNull()
+  expect((await runDetails(fc.property(shared, holds([ordered])), parameters)).counterexample).not.toBeNull()
 })
 
 it("does not aim an arbitrary that an earlier test has created", async () => {

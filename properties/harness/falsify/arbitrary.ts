@@ -57,9 +57,9 @@ class PropertyInputs extends fc.Arbitrary<RunInput> {
     return this.#ordinary.canShrinkWithoutContext(value)
   }
 
-  override shrink(value: RunInput, context: unknown): fc.Stream<fc.Value<RunInput>> {
+  override shrink(value: RunInput, context: unknown): IteratorObject<fc.Value<RunInput>> {
     const scenario = scenarios.get(value)
-    return scenario === undefined ? this.#ordinary.shrink(value, context) : fc.stream(smallerValues(scenario))
+    return scenario === undefined ? this.#ordinary.shrink(value, context) : Iterator.from(smallerValues(scenario))
   }
 }
 

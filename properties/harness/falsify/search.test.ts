@@ -10,6 +10,7 @@ import { runBlocking } from "#properties/harness/engine/processes/slices.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { always, holds, runInput } from "#properties/library.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
+import { runDetails } from "#properties/testing/run-details.ts"
 
 const moduleWith = (...declarations) => {
   const file = join(newDirectory(), "mine.mjs")
@@ -126,15 +127,15 @@ describe("a counterexample that follows a failure of the simulator", () => {
   })
 })
 
-it("holds() gets inputs for the user's property, and fast-check's path repeats the failure", () => {
+it("holds() gets inputs for the user's property, and fast-check's path repeats the failure", async () => {
   const notPaused = always({
     id: "mine.running",
     says: "it runs",
     each: "deployments",
     check: ({ spec }) => !spec.paused
   })
-  const checked = (options) => fc.check(fc.property(runInput(), holds([notPaused])), { seed: 1, ...options })
-  const { counterexample, counterexamplePath } = checked({ numRuns: 20 })
+  const checked = (options) => runDetails(fc.property(runInput(), holds([notPaused])), { seed: 1, ...options })
+  const { counterexample, counterexamplePath } = await checked({ numRuns: 20 })
   expect(JSON.stringify(counterexample[0].script)).toContain('"paused":true')
-  expect(checked({ path: counterexamplePath, endOnFailure: true }).counterexample).toEqual(counterexample)
+  expect((await checked({ path: counterexamplePath, endOnFailure: true })).counterexample).toEqual(counterexample)
 })

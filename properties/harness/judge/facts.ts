@@ -1,5 +1,4 @@
 /** The rows of the summary of `judge`: what its input had, and what it lacked. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Judged } from "#properties/harness/judge/check.ts"
 import { count, plural } from "#properties/harness/engine/counts.ts"
 import { type Accounted, skipReasons } from "#properties/harness/judge/read/account.ts"
@@ -33,7 +32,7 @@ const rankOf = ({ checked, form, hidden, isCut }: Accounted): number => {
 }
 
 const incompleteLines = ({ incomplete }: Judged, isVerbose: boolean): ReadonlyArray<string> =>
-  [...groupBy(incomplete, ({ why }) => why)].flatMap(([why, group]) => {
+  [...Map.groupBy(incomplete, ({ why }) => why)].flatMap(([why, group]) => {
     if (!isVerbose && group.length > 1) return wrapped(`${why}: ${group.map(({ resource }) => resource).join(", ")}`)
     return group.map(({ resource, where }) => `${resource}: ${why}${where === "" ? "" : ` (${where})`}`)
   })

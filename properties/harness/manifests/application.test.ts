@@ -1,7 +1,6 @@
 import { mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import * as fc from "fast-check"
 import { afterAll, describe, expect, it } from "vitest"
 import { schemaAt } from "#impl/api-server/schema-tree.ts"
 import { strategicMerge } from "#impl/api-server/strategic-merge.ts"
@@ -17,6 +16,7 @@ import { threeWayPatch } from "#properties/harness/engine/run/script/three-way-p
 import { leadsTo } from "#properties/framework/property.ts"
 import { inProcess, plimsoll } from "#properties/testing/cli.ts"
 import { campaignDataIn } from "#properties/testing/campaign-page.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const web = (container = "", selector = "web") => `apiVersion: apps/v1
 kind: Deployment
@@ -96,7 +96,7 @@ describe("a run", () => {
 describe("generated steps", () => {
   it("have only the chosen faults, within the budget", () => {
     const arbitrary = randomSteps(prepared(web()).application, parseFaults("partition"))
-    const types = new Set(fc.sample(arbitrary, { seed: 1, numRuns: 200 }).flat().map(({ type }) => type))
+    const types = new Set(drawValues(arbitrary, { seed: 1, numRuns: 200 }).flat().map(({ type }) => type))
     expect([...types].sort()).toEqual(["advance", "apply", "deletePod", "drain", "partition", "restart", "restartAll",
       "scale", "setImage", "settle", "upgrade"])
     const cut = { type: "partition", node: "a", for_ms: 5_000 }
@@ -105,7 +105,7 @@ describe("generated steps", () => {
   })
   it("have no bad image for a workload that a rollback would not repair", () => {
     const text = web().replace("Deployment", "DaemonSet").replace("spec:\n", "$&  updateStrategy: {type: OnDelete}\n")
-    const steps = fc.sample(randomSteps(prepared(text).application, parseFaults()), { seed: 1, numRuns: 100 }).flat()
+    const steps = drawValues(randomSteps(prepared(text).application, parseFaults()), { seed: 1, numRuns: 100 }).flat()
     expect([...new Set(steps.flatMap(({ image }) => image ?? []))]).toEqual(["redis:next"])
   })
   it.each([1, 3])("shrink to the same result with %i workers", async (width) => {

@@ -2,7 +2,6 @@
  * The campaign of `check -f`: it deploys the application, measures it under single disruptions, runs generated steps,
  * and shrinks each violation.
  */
-import { groupBy } from "#properties/framework/group-by.ts"
 import { baselineOf } from "#properties/harness/manifests/application/baseline.ts"
 import { type Counterexample, counterexamplesOf } from "#properties/harness/manifests/application/counterexample.ts"
 import {
@@ -45,7 +44,7 @@ const findings_max = 5
 const distinct = (
   sightings: ReadonlyArray<Sighting>,
   key: (sighting: Sighting) => string = keyOf
-): ReadonlyArray<Sighting> => [...groupBy(sightings, key).values()].map(([first]) => first!)
+): ReadonlyArray<Sighting> => [...Map.groupBy(sightings, key).values()].map(([first]) => first!)
 
 const deployOldVersion = async (plan: Plan, stop: AbortSignal): Promise<Baseline | undefined> => {
   if (plan.upgrade === undefined) return undefined

@@ -4,7 +4,6 @@
  */
 import type { Warning } from "#model/events/steps.ts"
 import { locate } from "#model/kinds/catalogue.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { nearestHint } from "#properties/framework/nearest-name.ts"
 import { releaseOf } from "#properties/harness/engine/objects/marks.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
@@ -59,7 +58,7 @@ const namespaceWarnings = (
     .filter(({ chart, object }) => chart !== undefined || releaseOf(object) !== undefined)
     .map(({ object }) => object)
   const predecessors = predecessorsOf(releases)
-  const groups = groupBy(users, (object) => `${releaseOf(object)?.name} ${object.metadata.namespace}`)
+  const groups = Map.groupBy(users, (object) => `${releaseOf(object)?.name} ${object.metadata.namespace}`)
   return [...groups.values()].flatMap((group) => {
     const object = group[0]!
     const name = object.metadata.namespace

@@ -3,7 +3,6 @@ import { createHash } from "node:crypto"
 import { readFileSync, statSync } from "node:fs"
 import { isDefinition } from "#model/kinds/catalogue.ts"
 import { backendsOfRoute } from "#properties/application/requests/routes.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { needsOf } from "#properties/harness/manifests/application/needs.ts"
 import { unlessMalformed, valuesAt } from "#properties/harness/manifests/application/objects.ts"
 import { type Labels, selectedBy } from "#properties/harness/manifests/application/selectors.ts"
@@ -69,7 +68,7 @@ const linksOf = (
     if (object.kind.endsWith("Class")) owners.set(`${object.kind} ${object.metadata.name}`, name)
   }
   for (const [subject, custom] of declaredIn(objects, cluster)) owners.set(subject, owners.get(subjectOf(custom))!)
-  const byNamespace = groupBy(objects, ({ metadata }) => metadata.namespace)
+  const byNamespace = Map.groupBy(objects, ({ metadata }) => metadata.namespace)
   return owned.flatMap(({ name, object }) =>
     unlessMalformed(() => referencesOf(object, byNamespace.get(object.metadata.namespace)!), [])
       .flatMap((subject) => owners.get(subject) ?? [])

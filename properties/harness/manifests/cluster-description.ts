@@ -2,7 +2,6 @@
 import { resourcesFor } from "#model/kinds/catalogue.ts"
 import { dnsSubdomain } from "#model/objects/names.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { capacityFor, type Demand, demandsOf, fieldOf, labelSetsFor, podSpecOf, zonesFor } from
   "#properties/harness/engine/objects/demand.ts"
 import { assumedNodeWarnings, isDevice } from "#properties/harness/manifests/cluster-description/assumed-nodes.ts"
@@ -120,7 +119,7 @@ const placeNodes = (
       return { group, index, name, zone }
     })
   })
-  const largestZone = Math.max(...[...groupBy(placed, ({ zone }) => zone).values()].map(({ length }) => length))
+  const largestZone = Math.max(...[...Map.groupBy(placed, ({ zone }) => zone).values()].map(({ length }) => length))
   const enough = capacityFor(demands, Math.max(1, placed.length - largestZone - 1))
   return placed.map(({ group, ...node }) => {
     const { cpu = enough["cpu"], labels, memory = enough["memory"], pods, resources, taints } = group
@@ -156,12 +155,13 @@ export const clusterFor = (objects: ReadonlyArray<ManifestObject>, description: 
   const placed = placeNodes(groups, zones, demands, typeof given === "object")
   const hosts = typeof given === "object" ? [] : volumeHostsOf(objects)
   const nodes = withHostNames(placed, hosts)
-  const twice = [...groupBy(nodes, ({ name }) => name)].find(([name, all]) => all.length > 1 || /^cp-\d+$/.test(name))
+  const twice = [...Map.groupBy(nodes, ({ name }) => name)]
+    .find(([name, all]) => all.length > 1 || /^cp-\d+$/.test(name))
   if (twice !== undefined) throw new BadInput({ message: `the cluster has two machines named ${twice[0]}` })
   const cloudGroups = groups.flatMap(({ maxCount, name = "group" }, index) => {
     const own = nodes.filter((node) => node.index === index)
     const spare = Math.max(0, (maxCount ?? 0) - own.length)
-    return [...groupBy(own, ({ zone }) => zone).values()].map((members, i, all) => ({
+    return [...Map.groupBy(own, ({ zone }) => zone).values()].map((members, i, all) => ({
       name: `${name}-${index + 1}${letter(i)}`, ...members[0]!.template, members: members.map((node) => node.name),
       size_min: members.length, size_max: members.length + Math.ceil((spare - i) / all.length)
     }))

@@ -19,7 +19,6 @@ import {
   kustomizationNames
 } from "#properties/harness/manifests/render/kustomize.ts"
 import { droppedFrom, forApply, type Manifest, objectsIn } from "#properties/harness/manifests/render/manifest.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { documentsIn } from "#properties/harness/manifests/render/exports.ts"
 
 const skippedNames_max = 5
@@ -98,7 +97,7 @@ export const manifestsOfParts = (
 ): ReadonlyArray<Manifest> => {
   const problem = parts.find((part) => part.problem !== undefined)?.problem
   if (problem !== undefined) throw problem
-  for (const [directory, own] of groupBy(parts, (part) => part.directory)) {
+  for (const [directory, own] of Map.groupBy(parts, (part) => part.directory)) {
     if (directory !== undefined) refuseAlternatives(own, options.namespace ?? "default")
   }
   const given = parts.flatMap((part) => part.manifests)

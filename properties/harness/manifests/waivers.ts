@@ -1,6 +1,5 @@
 /** Applies waivers, --fail-on and --strict to what a campaign found. */
 import type { Warning as ObjectWarning } from "#model/events/steps.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Result } from "#properties/harness/manifests/application.ts"
 import type { Waiver } from "#properties/harness/manifests/application/read-waivers.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
@@ -83,7 +82,7 @@ export const applyWaivers = (input: WaiverInput): Waived => {
     waiver: reasonFor(broken.id, subject) ?? existingText
   }))
   const warnings: Array<Warning> = []
-  for (const group of groupBy(input.warnings, ({ id, subject }) => `${id} ${subject}`).values()) {
+  for (const group of Map.groupBy(input.warnings, ({ id, subject }) => `${id} ${subject}`).values()) {
     const { id, subject } = group[0]!
     const waiver = reasonFor(id, subject)
     const except = strictExcept ?? (id === rolloutServiceId ? input.oldWarnings : undefined)

@@ -1,6 +1,5 @@
 /** Chooses the cells of the resilience table that a change of the manifests could improve, and explains them. */
 import type { RequirementName } from "#model/events/steps.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { type Condition, conditions } from "#properties/harness/manifests/application/flags.ts"
 import type { Cell, Row } from "#properties/harness/manifests/application/resilience.ts"
 
@@ -40,7 +39,7 @@ export const worstCells = (rows: ReadonlyArray<Row>): ReadonlyArray<WorstCell> =
       return { subject, condition, cause: cell.cause, requirement, outage_ms: outageOf_ms(cell) }
     })
   )
-  const groups = groupBy(
+  const groups = Map.groupBy(
     harmed,
     ({ cause, condition, requirement, subject }) => `${subject} ${requirement} ${isLoss(condition) ? "" : cause}`
   )

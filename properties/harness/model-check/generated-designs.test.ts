@@ -3,7 +3,7 @@
  * that the search reaches, as far as the summaries of the objects show. So no run can violate an invariant about them
  * that the search has found to hold. PLIMSOLL_CASES and PLIMSOLL_SEED choose the designs.
  */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { assign, createMachine, emit } from "xstate"
 import { controller, customResource, objectWith, podWith } from "#model/composition/design.ts"
@@ -13,6 +13,7 @@ import { isReady } from "#model/pod/phase.ts"
 import { runBlocking } from "#properties/harness/engine/processes/slices.ts"
 import { WholeCluster } from "#properties/harness/engine/search/whole-cluster.ts"
 import { firstFailingRun } from "#properties/harness/model-check/second-opinion.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const drivers = customResource("Driver.example.com")
 const items = customResource("Item.example.com")
@@ -111,9 +112,10 @@ const summariesIn = (objects) => {
 const seed = Number(process.env.PLIMSOLL_SEED ?? 1)
 
 it.each(
-  fc
-    .sample(fc.noBias(designs), { seed, numRuns: Number(process.env.PLIMSOLL_CASES ?? 12) })
-    .map((design) => [JSON.stringify(design), design])
+  drawValues(fc.noBias(designs), { seed, numRuns: Number(process.env.PLIMSOLL_CASES ?? 12) }).map((design) => [
+    JSON.stringify(design),
+    design
+  ])
 )("the search reaches each state that the simulator does: %s", (_, design) => {
   const objects = [
     drivers.object({ name: "driver" }),

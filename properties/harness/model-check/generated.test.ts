@@ -4,7 +4,7 @@
  */
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { prepare } from "#properties/harness/manifests/application/prepare.ts"
 import { runInputFor, withSimpleControlPlane } from "#properties/harness/manifests/application/run-input.ts"
@@ -12,6 +12,7 @@ import { runTrial } from "#properties/harness/manifests/application/trial.ts"
 import { object, workload } from "#properties/testing/applications.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { controllers, placements } from "#properties/testing/searched-workloads.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const requesting = (cpu) => ({ resources: { requests: { cpu } } })
 const sometimes = (...values) => fc.constantFrom(...values, ...values.map(() => undefined))
@@ -94,7 +95,7 @@ const simulatedViolations = (input) => {
 }
 
 const seed = Number(process.env.PLIMSOLL_SEED ?? 1)
-const sample = fc.sample(fc.noBias(inputs), { seed, numRuns: Number(process.env.PLIMSOLL_CASES ?? 3) })
+const sample = drawValues(fc.noBias(inputs), { seed, numRuns: Number(process.env.PLIMSOLL_CASES ?? 3) })
 
 it.for(sample)("generated manifest %#", async (input, { annotate }) => {
   const { status, stderr, stdout } = await modelCheck(input)

@@ -1,7 +1,6 @@
 /** plimsoll model-check -f: searches the user's workloads, and reports the paths that replay. */
 import { existsSync } from "node:fs"
 import type { RuleBounds } from "#model/composition/scope.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { identified } from "#properties/framework/property.ts"
 import { count, plural, sumOf } from "#properties/harness/engine/counts.ts"
 import { checkExpectationsFile } from "#properties/harness/engine/files/expectations.ts"
@@ -139,7 +138,7 @@ const claimsOf = ({ plan, searches }: Checked): ReadonlyArray<Claim> => {
   const verdicts = searches.searched.flatMap(({ result }) =>
     result.verdicts.map((verdict) => ({ ...verdict, end: result.end }))
   )
-  const claims = [...groupBy(verdicts, ({ property }) => property.id)].map(([id, all]): Claim => {
+  const claims = [...Map.groupBy(verdicts, ({ property }) => property.id)].map(([id, all]): Claim => {
     const isDecided = all.every(
       ({ end, isUndecided, violation }) => (end === "complete" && !isUndecided) || violation !== undefined
     )

@@ -4,7 +4,7 @@
  *
  * With fresh views, the comparison leaves out the counts in a ReplicaSet's status.
  */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isOver, isReady } from "#model/pod/phase.ts"
@@ -143,14 +143,14 @@ const lag = { "controller-manager": 6, scheduler: 6 }
 /** With fresh views, the search writes a stale count of the simulator earlier, when it was still true. */
 const withoutCounts = (summary) => summary.replaceAll(/has \d+ of/g, "has the size")
 
-it("every simulated run is a path of the search, with lag and at the default bounds", () => {
+it("every simulated run is a path of the search, with lag and at the default bounds", async () => {
   const isPath = (input) => {
     const { scope, summaries } = simulated(input)
     expect(summaries.length).toBeGreaterThan(4)
     expect(firstUnmatched({ ...scope, lag }, summaries)).toBeUndefined()
     expect(firstUnmatched(scope, summaries, withoutCounts)).toBeUndefined()
   }
-  fc.assert(fc.property(inputs, isPath), parameters)
+  await fc.assert(fc.property(inputs, isPath), parameters)
 })
 
 it("a run is no path of a search in which the scheduler lacks a candidate", () => {
@@ -174,7 +174,7 @@ const walk = (scope, choices) => {
   return pathThrough(model, states)
 }
 
-it("the simulator can be steered along a path of the search", () => {
+it("the simulator can be steered along a path of the search", async () => {
   const choices = fc.noBias(fc.array(fc.nat(1_000), { minLength: 60, maxLength: 60 }))
   const replays = (input, choices) => {
     const application = applicationOf(input)
@@ -186,7 +186,7 @@ it("the simulator can be steered along a path of the search", () => {
     expect(outcome.missedTurn, path.map(pathStepText).join("\n")).toBeUndefined()
     expect(outcome.began_ms).toHaveLength(steps.length + 1)
   }
-  fc.assert(fc.property(inputs, choices, replays), parameters)
+  await fc.assert(fc.property(inputs, choices, replays), parameters)
 })
 
 it("the evictions of a drain wait for their turns", () => {

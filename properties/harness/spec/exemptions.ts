@@ -1,5 +1,4 @@
 /** The exemptions with their reasons, and the known defects of Kubernetes, as data. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import { componentOfFile } from "#properties/harness/spec/components.ts"
 import type { DefectSpec, ExemptionSpec } from "#properties/harness/spec/shape.ts"
 import { sourceNotes } from "#properties/harness/spec/source-notes.ts"
@@ -34,7 +33,7 @@ export const exemptionSpecs = (
   // The source often states a reason only once, so a use without one takes that of another use of the name.
   const reasonOf = ({ name, reason }: Use): string =>
     (reason || uses.find((other) => other.name === name && other.reason !== "")?.reason || "").replace(/\s+/g, " ")
-  const byReason = groupBy(uses, (use) => `${use.name} ${reasonOf(use)}`)
+  const byReason = Map.groupBy(uses, (use) => `${use.name} ${reasonOf(use)}`)
   return [...byReason.keys()].toSorted().map((key) => {
     const own = byReason.get(key)!
     const users = new Set(own.map(({ component }) => component))

@@ -3,9 +3,11 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import * as library from "#properties/library.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
+import { runDetails } from "#properties/testing/run-details.ts"
 
 const { always, check, fault, holds, Inconclusive, inputOf, topology, Violated, workload } = library
-const [cluster] = fc.sample(topology(), { seed: 1, numRuns: 1 })
+const [cluster] = drawValues(topology(), { seed: 1, numRuns: 1 })
 const crash = fault(cluster, { types: ["process.crash"] })
 const noCrash = always({
   id: "mine.no-crash",
@@ -15,7 +17,7 @@ const noCrash = always({
 })
 const crashes = fc.array(crash, { minLength: 2, maxLength: 2 }).map((faults) => inputOf({ topology: cluster, faults }))
 
-it("any generated parts make a valid input that keeps all of them", () => {
+it("any generated parts make a valid input that keeps all of them", async () => {
   const parts = topology().chain((generated) =>
     fc.record({ topology: fc.constant(generated), operations: workload(generated), faults: fc.array(fault(generated)) })
   )
@@ -24,7 +26,7 @@ it("any generated parts make a valid input that keeps all of them", () => {
     expect(operations).toHaveLength(given.operations.length)
     expect(new Set(faults.map(({ id }) => id)).size).toBe(2 * given.faults.length)
   }
-  fc.assert(fc.property(parts, isKept), { seed: 1, numRuns: 30 })
+  await fc.assert(fc.property(parts, isKept), { seed: 1, numRuns: 30 })
 })
 
 it("check() runs the user's inputs, and shrinks a failure", async () => {
@@ -40,8 +42,8 @@ it("check() is inconclusive if the user's inputs never exercise the property", a
   expect(error.reasons).toMatchObject([{ claim: "mine.no-crash" }])
 })
 
-it("holds() throws the findings as data", () => {
-  const { errorInstance } = fc.check(fc.property(crashes, holds([noCrash])), { seed: 1, endOnFailure: true })
+it("holds() throws the findings as data", async () => {
+  const { errorInstance } = await runDetails(fc.property(crashes, holds([noCrash])), { seed: 1, endOnFailure: true })
   expect(errorInstance).toBeInstanceOf(Violated)
   expect(errorInstance.findings).toMatchObject([{ property: "mine.no-crash", kind: "safety" }])
 })

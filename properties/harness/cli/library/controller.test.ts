@@ -10,6 +10,8 @@ import { always, eventually, properties } from "#properties/library.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { apps, creation, definition, operator, step } from "#properties/testing/custom-controllers.ts"
 import { decodeTrace } from "#traces/format.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
+import { runDetails } from "#properties/testing/run-details.ts"
 
 const out = newDirectory()
 const define = (reconcile, more = {}) =>
@@ -17,7 +19,8 @@ const define = (reconcile, more = {}) =>
 /** A run without faults, with these steps two seconds apart. */
 const inputOf = (controller, ...steps) => {
   const inputs = steps.map((one) =>
-    fc.sample(controllerInput(controller, { step: fc.constant(one), steps: 1, faults: 0 }), { seed: 1, numRuns: 1 })[0])
+    drawValues(controllerInput(controller, { step: fc.constant(one), steps: 1, faults: 0 }),
+      { seed: 1, numRuns: 1 })[0])
   return { ...inputs[0], safety_ms: 30_000,
     operations: inputs.map(({ operations: [one] }, i) => ({ ...one, id: i + 1, at_ms: 10_000 + 2_000 * i })) }
 }
@@ -26,7 +29,7 @@ const play = (controller, checked = [], ...steps) =>
 /** Checks a run without faults, and returns the check of the same run with one of the generated faults. */
 const playWith = (controller, checked, isWanted) => {
   const input = inputOf(controller, creation("a", 1))
-  const fault = fc.sample(controllerInput(controller, { step }), { seed: 1, numRuns: 100 })
+  const fault = drawValues(controllerInput(controller, { step }), { seed: 1, numRuns: 100 })
     .flatMap(({ faults }) => faults).find(isWanted)
   const holds = controllerHolds(controller, checked, { out })
   holds(input)
@@ -34,10 +37,11 @@ const playWith = (controller, checked, isWanted) => {
 }
 
 describe("the built-in properties", () => {
-  it("hold beside an operator with workloads, a finalizer, a period and a failing request", () => {
+  it("hold beside an operator with workloads, a finalizer, a period and a failing request", async () => {
     const kinds = new Set()
     const record = ({ event }) => event.type === "object.created" && kinds.add(event.object.kind)
-    fc.assert(fc.property(controllerInput(operator, { step }), controllerHolds(operator, properties, { out, record })),
+    await fc.assert(fc.property(controllerInput(operator, { step }),
+      controllerHolds(operator, properties, { out, record })),
       { seed: 1, numRuns: 1 })
     expect([...kinds]).toEqual(expect.arrayContaining(["App", "ReplicaSet", "StatefulSet", "Pod"]))
   })
@@ -91,7 +95,7 @@ describe("an exception", () => {
       if (cache.get(apps, key)?.spec.size >= 5) throw new RangeError("too large")
       yield* []
     })
-    const { counterexample: [input], errorInstance } = fc.check(fc.property(
+    const { counterexample: [input], errorInstance } = await runDetails(fc.property(
       controllerInput(fragile, { step: fc.nat(15).map((n) => creation("a", n)), steps: 2, faults: 1 }),
       controllerHolds(fragile, [], { out })), { seed: 1 })
     expect(input).toMatchObject({ faults: [], operations: [{ object: { spec: { size: 5 } } }] })

@@ -2,13 +2,13 @@
 import { readFileSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { Cause, Clock, Effect, Exit, Fiber, Option, Schedule, Stream } from "effect"
-import * as fc from "fast-check"
 import { describe, expect, it, vi } from "vitest"
 import { BadInput, Cluster, Inconclusive, Violated } from "#properties/harness/cli/library/effect.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { always, fault, leadsTo } from "#properties/library.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { encodeLine } from "#traces/format.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const manifests = packageFile("examples/vitest/web.yaml")
 const provided = (test, options = {}) =>
@@ -61,7 +61,7 @@ it("gives the same events for one seed, and others for another", async () => {
   const eventsOf = (seed) =>
     play(
       function* (cluster) {
-        yield* cluster.inject(fc.sample(fault(cluster.topology), { seed: 1, numRuns: 1 })[0])
+        yield* cluster.inject(drawValues(fault(cluster.topology), { seed: 1, numRuns: 1 })[0])
         yield* cluster.step({ restart: target })
         yield* cluster.finish
         return (yield* Stream.runCollect(cluster.events)).map(encodeLine).join("\n")

@@ -15,6 +15,7 @@ import * as plimsoll from "#properties/library.ts"
 import { newDirectory, printedBy } from "#properties/testing/cli.ts"
 import { deletedByUser, missesDeadline, verdictOn } from "#properties/testing/meaning-oracle.ts"
 import { make as makeRecorder } from "#traces/recorder.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const propertiesPerScenario = 10
 const cases = Number(process.env.PLIMSOLL_CASES ?? 100)
@@ -370,8 +371,8 @@ it(`gives the oracle's verdict in ${cases} cases`, { timeout: 0 }, async () => {
   // Only a StatefulSet whose pods serve gets as far as a rollback that sticks.
   const serving = trialsOf("statefulsets").filter(({ workload }) => serves(workload.spec.template))
   const trials = [
-    ...names.flatMap((name, index) => fc.sample(trialsOf(name), { seed: seed + index, numRuns, unbiased: true })),
-    ...fc.sample(serving, { seed, numRuns: Math.ceil(numRuns / 2), unbiased: true })
+    ...names.flatMap((name, index) => drawValues(fc.noBias(trialsOf(name)), { seed: seed + index, numRuns })),
+    ...drawValues(fc.noBias(serving), { seed, numRuns: Math.ceil(numRuns / 2) })
   ]
   for (const [count, trial] of trials.entries()) {
     const scenario = scenarioOf(trial)

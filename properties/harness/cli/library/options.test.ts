@@ -3,9 +3,10 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { controllerHolds } from "#properties/harness/cli/library/controller.ts"
 import * as library from "#properties/library.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const { check, cluster, fault, holds, inputOf, judge, runInput, scenario, topology, workload } = library
-const [small] = fc.sample(topology(), { seed: 1, numRuns: 1 })
+const [small] = drawValues(topology(), { seed: 1, numRuns: 1 })
 const absent = { type: "process.crash", id: 1, at_ms: 0, process: "etcd/9", restart_ms: 1 }
 
 it.each([

@@ -1,6 +1,5 @@
 /** The report of `check --kubeconfig`: the cases, the steps that they cite, and what the recording shows. */
 import { specifiedName } from "#model/controllers/names.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { SuiteChoice } from "#properties/harness/component/suite-choice.ts"
 import { type CaseRow, suiteFacts, suiteOpening } from "#properties/harness/component/suite-report.ts"
 import { unplayedRequests } from "#properties/harness/component/unplayed-requests.ts"
@@ -129,7 +128,7 @@ const propertyOf = ({ isOfTimeline }: Failed): (typeof outcomeProperties)[number
 
 const stepRowsOf = (rows: ReadonlyArray<Row>): ReadonlyArray<StepRow> => {
   const citations = rows.flatMap(({ status, steps }) => steps.map((id) => ({ id, status })))
-  const byStep = groupBy(citations, ({ id }) => id)
+  const byStep = Map.groupBy(citations, ({ id }) => id)
   return Array.from(byStep, ([id, cited]) => {
     const having = (wanted: CaseRow["status"]): number => cited.filter(({ status }) => status === wanted).length
     return { id, passed: having("passed"), failed: having("failed"), skipped: having("skipped") }
@@ -227,7 +226,7 @@ const outcomeClaims = (played: ReadonlyArray<Case>): ReadonlyArray<Claim> =>
 const undecidedOf = (rows: ReadonlyArray<Row>): ReadonlyArray<string> => {
   const open = rows.filter(({ isUndecided }) => isUndecided)
   return Array.from(
-    groupBy(open, ({ reason }) => reason),
+    Map.groupBy(open, ({ reason }) => reason),
     ([reason, [first, ...others]]) =>
       `${reason} (case ${first!.id}${others.length === 0 ? "" : `, and ${count(others.length)} more`})`
   )

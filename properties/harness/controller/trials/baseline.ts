@@ -1,7 +1,6 @@
 /** The first trials of a campaign. They show whether the controller starts, and what the samples lack. */
 import type { ScriptObject, Step } from "#model/events/steps.ts"
 import { isDefinition } from "#model/kinds/catalogue.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { needsOf } from "#properties/harness/manifests/application/needs.ts"
 import { isStandIn } from "#properties/harness/manifests/application/stand-in-definitions.ts"
 import type { Reference, StepRecord } from "#properties/harness/controller/trials/reference.ts"
@@ -213,7 +212,7 @@ class Preparation {
     const missing = needsOf(shipped.workload).filter(
       (need) => ["Secret", "ConfigMap"].includes(need.kind) && !existing.has(subjectOf(need))
     )
-    const added = [...groupBy(missing, subjectOf).values()].map(madeUp)
+    const added = [...Map.groupBy(missing, subjectOf).values()].map(madeUp)
     this.#install(added, [...application.objects, ...added])
     return added.length > 0
   }

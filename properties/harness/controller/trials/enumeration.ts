@@ -1,6 +1,5 @@
 /** The faults that are worth a trial, from what the controller did in the reference trials. */
 import { isCustom } from "#model/kinds/catalogue.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { isOnRead } from "#properties/harness/controller/trials/causes.ts"
 import { reportsProblem } from "#properties/harness/controller/trials/checks/conventions.ts"
 import type { Reference, StepRecord } from "#properties/harness/controller/trials/reference.ts"
@@ -106,7 +105,7 @@ const ofStep = ({ hasReplicas, trials: [records] }: Reference, step: number): Re
 
 /** Takes one item of each group in turn. */
 const interleaved = <A>(items: ReadonlyArray<A>, groupOf: (item: A) => string): ReadonlyArray<A> =>
-  [...groupBy(items, groupOf).values()]
+  [...Map.groupBy(items, groupOf).values()]
     .flatMap((group) => group.map((item, turn) => ({ item, turn })))
     .sort((a, b) => a.turn - b.turn)
     .map(({ item }) => item)
@@ -141,7 +140,7 @@ export const enumerated = (workload: Workload, reference: Reference): ReadonlyAr
     ),
     ...(recreation(workload).length > 0 ? [{ type: "recreate" as const, step: 1 }] : [])
   ].filter((fault) => fits(fault, workload) && (fault.type !== "takeover" || hasStandby(fault)))
-  const byType = groupBy(
+  const byType = Map.groupBy(
     all.toSorted((a, b) => verbRank(a) - verbRank(b)),
     classOf
   )

@@ -1,7 +1,6 @@
 /** Chooses the generated sequences, plays them a few in each trial, and derives further ones from what they show. */
 import type { ScriptObject, Step, StepOf } from "#model/events/steps.ts"
 import { equal } from "#model/objects/equality.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { type Baseline, existingIn } from "#properties/harness/controller/trials/baseline.ts"
 import { causeOf } from "#properties/harness/controller/trials/causes.ts"
 import { reportsProblem } from "#properties/harness/controller/trials/checks/conventions.ts"
@@ -156,7 +155,7 @@ export class Exploration {
     // A custom object that Plimsoll has made up does not take the place of the user's samples.
     const builtIn = own.filter((sample) => !isCustomObject(sample) && isGiven(sample) && isWatched(sample))
     this.#subjects = custom.some(isGiven) ? custom : [...builtIn, ...custom]
-    const kinds = [...groupBy(this.#subjects, ({ apiVersion, kind }) => `${apiVersion} ${kind}`).values()]
+    const kinds = [...Map.groupBy(this.#subjects, ({ apiVersion, kind }) => `${apiVersion} ${kind}`).values()]
     const editables = kinds.map((same) => editablesOf(same, material))
     this.#editables = editables.flat()
     const listed = editables.flatMap((own) =>

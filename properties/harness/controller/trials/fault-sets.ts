@@ -1,5 +1,4 @@
 /** Packs the enumerated faults into sets, each of which is injected in one trial. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import { isOnRead } from "#properties/harness/controller/trials/causes.ts"
 import type { ControllerFault, FaultType } from "#properties/harness/manifests/scenario/controller-faults.ts"
 
@@ -74,7 +73,7 @@ const packed = (family: FaultSet): ReadonlyArray<FaultSet> => {
 
 /** Each fault is in one set. Crashes and stale views come first, then one set of each family, then the largest. */
 export const faultSets = (faults: FaultSet): ReadonlyArray<FaultSet> => {
-  const families = [...groupBy(faults, familyOf).values()].map(packed)
+  const families = [...Map.groupBy(faults, familyOf).values()].map(packed)
   const bySize = (a: FaultSet, b: FaultSet): number => b.length - a.length
   const heads = families.map(([first]) => first!).sort(bySize)
   const first = firstTypes.flatMap((type) => heads.filter(([fault]) => fault!.type === type))

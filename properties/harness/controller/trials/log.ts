@@ -1,5 +1,4 @@
 /** Reads a controller's log for panics and errors, in the formats of the common logging libraries. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Violation } from "#properties/harness/controller/trials/reference.ts"
 import type { Clock } from "#properties/harness/external/server/clock.ts"
 import { beginsPanic } from "#properties/harness/external/server/log-excerpt.ts"
@@ -116,7 +115,7 @@ export class ControllerLog {
 
   /** The same without those that Plimsoll's answers caused, unless there are no others. The most repeated is last. */
   get tellingErrors(): ReadonlyArray<string> {
-    const all = [...groupBy(this.#errors, shapeOf).values()]
+    const all = [...Map.groupBy(this.#errors, shapeOf).values()]
     const own = all.filter((lines) => lines.some(({ followsGuess }) => !followsGuess))
     const byCount = (own.length > 0 ? own : all).toSorted((a, b) => a.length - b.length)
     return byCount.slice(-errors_max).map((lines) => lines.at(-1)!.text)

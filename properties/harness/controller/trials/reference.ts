@@ -1,6 +1,5 @@
 /** What two trials without faults agree on, and how another trial differs from that. */
 import type { ApiObject } from "#model/kinds.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import {
   countsFailures,
   isProblem,
@@ -100,7 +99,7 @@ const joined = (all: ReadonlyArray<string>): string => {
 const fieldsOf = (entries: ReadonlyArray<Entry> = []): ReadonlyMap<string, string> =>
   new Map(
     [
-      ...groupBy(
+      ...Map.groupBy(
         entries.flatMap(({ fields }) => [...fields]),
         ([path]) => path
       )
@@ -236,7 +235,7 @@ export class Reference {
 
   #grouped(state: State): ReadonlyMap<string, ReadonlyArray<Entry>> {
     const compared = state.filter(({ family, ref }) => !this.#scheduled.has(family) && !this.#varies(ref))
-    return groupBy(
+    return Map.groupBy(
       compared.map((entry) =>
         this.#named.has(entry.key) || !this.#unnamed.has(entry.family)
           ? entry

@@ -2,7 +2,6 @@
  * Waits for the end of a step on virtual time. The horizon begins when the state first stops changing. The step ends
  * when the controller has no timer left that is due within the horizon, or only repeats a cycle that changes nothing.
  */
-import { groupBy } from "#properties/framework/group-by.ts"
 import { periodic_ms } from "#properties/harness/controller/trials/observer.ts"
 import type { StepRecord, Violation } from "#properties/harness/controller/trials/reference.ts"
 import {
@@ -215,7 +214,7 @@ export class VirtualSettling {
       const parts = paths?.map((path) => `${entry.key} ${path}`) ?? [entry.family]
       return at_ms <= began_ms ? [] : parts.map((part) => ({ part, after_ms: at_ms - began_ms }))
     })
-    return [...groupBy(changes, ({ part }) => part)].flatMap(([part, own]) => {
+    return [...Map.groupBy(changes, ({ part }) => part)].flatMap(([part, own]) => {
       const minutes = new Set(own.map(({ after_ms }) => Math.floor(after_ms / 60_000)))
       const goesOn = own.at(-1)!.after_ms > this.#expectation.horizon_ms / 2
       return minutes.size >= scheduledMinutes_min && goesOn ? [part] : []

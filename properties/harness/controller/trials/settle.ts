@@ -1,5 +1,4 @@
 /** Waits for the end of a step in real time, where only its silence shows that a controller is done. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
 import { namedRequest } from "#properties/harness/controller/trials/request-name.ts"
 import { periodic_ms } from "#properties/harness/controller/trials/observer.ts"
@@ -47,7 +46,7 @@ export const reportNotConverged = (stage: Stage, waited_ms: number, wrong: Viola
     return stage.cannotStart(`it had read nothing from the cluster ${late} its start`)
   const id = "operator.converges"
   if (!stage.isWorking) return stage.violated({ id, message: `the controller had not begun to work ${late} its start` })
-  const [most] = [...groupBy(stage.observer.timedWrites, ({ request }) => request)].sort(
+  const [most] = [...Map.groupBy(stage.observer.timedWrites, ({ request }) => request)].sort(
     (a, b) => b[1].length - a[1].length
   )
   const parts = [`objects were still written ${late} the step`, ...(wrong ? [wrong.message] : [])]

@@ -4,7 +4,6 @@
  */
 import { readFileSync, writeFileSync } from "node:fs"
 import { defaultControllers, defaultPlugins, type Support } from "#model/default-components.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 
 export const pageFile = packageFile("docs/reference/deviations.md")
@@ -28,7 +27,7 @@ const components: ReadonlyArray<Entry> = [
 const names_max = 6
 
 const rowsOf = (entries: ReadonlyArray<Entry>): ReadonlyArray<string> =>
-  [...groupBy(entries, ({ cells }) => cells)].map(([cells, same]) => {
+  [...Map.groupBy(entries, ({ cells }) => cells)].map(([cells, same]) => {
     const names = [...new Set(same.map(({ name }) => name))]
     const list = names.length > names_max ? `${names[0]} and ${names.length - 1} more` : names.join(", ")
     return `| ${list} | ${cells} |`

@@ -38,6 +38,19 @@ it("the action installs Node only for a caller that has none", () => {
   expect([outputWith(process.env.PATH), outputWith("/absent")]).toEqual(["", "absent=true\n"])
 })
 
+it("the action installs Node 26 in its own directory if the caller's Node is older", () => {
+  const { run } = action.runs.steps.find(({ id }) => id === "node")
+  const old = `#!/bin/sh\n[ "$1" != --version ] || exec echo v22.0.0\nexec "${process.execPath}" "$@"\n`
+  enterFileTree({ "action/package.json": "{}", "old/node": old })
+  shell("chmod +x old/node")
+  const installedWith = (PATH) => {
+    execFileSync("bash", ["-ec", run], { env: { ...process.env, PATH, GITHUB_ACTION_PATH: resolve("action") } })
+    return shell("action/node_modules/.bin/node --version || echo none")
+  }
+  expect(installedWith(process.env.PATH)).toBe("none")
+  expect(installedWith(`${resolve("old")}:${process.env.PATH}`)).toMatch(/^v26\./)
+})
+
 it("check accepts the manual's settings, and looks for their chart", async () => {
   enterFileTree({ "plimsoll.yaml": settings })
   expect((await inProcess("check")).stderr).toContain("cannot read charts/shop")

@@ -1,7 +1,7 @@
 /** Compares the simulated API server with a real one. PLIMSOLL_CASES and PLIMSOLL_SEED choose the requests. */
 import { spawnSync } from "node:child_process"
 import { rmSync } from "node:fs"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { afterAll, beforeAll, expect, it } from "vitest"
 import { describeChange, generateChanges } from "#properties/harness/dev/fidelity/differential/changes.ts"
 import {
@@ -14,6 +14,7 @@ import { type Answered, steppedServer, type SteppedServer } from "#properties/ha
 import { newDirectory } from "#properties/testing/cli.ts"
 import { ControlPlane } from "#properties/testing/control-plane.ts"
 import { manifestEndingIn, yamlCases } from "#properties/testing/kubectl-yaml.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const count = Number(process.env["PLIMSOLL_CASES"] ?? 1_000)
 const seed = Number(process.env["PLIMSOLL_SEED"] ?? 1)
@@ -88,7 +89,7 @@ it("applies JSON patches alike", async () => {
   const outcomes = async (send: Send) => {
     await send("POST", collection, { metadata, revision: 1, data: {} })
     const results = []
-    for (const operation of fc.sample(operations, { seed, numRuns: 300 })) {
+    for (const operation of drawValues(operations, { seed, numRuns: 300 })) {
       const response = await send("PATCH", `${collection}/patched?dryRun=All`, [operation]).catch((error) => {
         // kube-apiserver 1.34 can panic on a test without a value, and then closes the connection.
         // Source: Patch.test in gopkg.in/evanphx/json-patch.v4, v4.12.0.

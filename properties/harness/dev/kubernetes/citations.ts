@@ -1,7 +1,6 @@
 /** Finds the functions and constants of Kubernetes that Plimsoll's source cites, and compares two versions of them. */
 import { globSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { KubernetesSource } from "#properties/harness/dev/kubernetes/source.ts"
 
 export interface Declaration {
@@ -97,7 +96,7 @@ export const citedIn = (
   files: ReadonlyMap<string, string>,
   declarations: ReadonlyArray<Declaration>
 ): ReadonlyMap<Declaration, ReadonlySet<string>> => {
-  const byName = groupBy(declarations, ({ name }) => name)
+  const byName = Map.groupBy(declarations, ({ name }) => name)
   const cited = new Map<Declaration, Set<string>>()
   for (const [file, text] of files) {
     for (const declaration of (text.match(citationPattern) ?? []).flatMap((one) => meantBy(one, byName))) {
@@ -114,7 +113,7 @@ export const citedChanges = (
   cited: ReadonlyMap<Declaration, ReadonlySet<string>>,
   later: ReadonlyArray<Declaration>
 ): ReadonlyArray<CitedChange> => {
-  const byKey = groupBy(later, keyOf)
+  const byKey = Map.groupBy(later, keyOf)
   return [...cited].flatMap(([declaration, files]): ReadonlyArray<CitedChange> => {
     const successors = byKey.get(keyOf(declaration)) ?? []
     if (successors.some((one) => withoutSpace(one) === withoutSpace(declaration))) return []

@@ -5,9 +5,11 @@ import { holds, properties, runInput, type RunInput } from "plimsoll"
 import { generateRun } from "#properties/harness/engine/generators.ts"
 import { sizeOf } from "#properties/harness/engine/generators/run-input.ts"
 import { always } from "#properties/framework/property.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
+import { runDetails } from "#properties/testing/run-details.ts"
 
-it("the cluster satisfies its properties", () => {
-  fc.assert(fc.property(runInput(), holds(properties)), { numRuns: 3, seed: 42 })
+it("the cluster satisfies its properties", async () => {
+  await fc.assert(fc.property(runInput(), holds(properties)), { numRuns: 3, seed: 42 })
 })
 
 describe("runInput", () => {
@@ -16,17 +18,17 @@ describe("runInput", () => {
     expect(ofCampaign.some(({ topology }) => topology.disabled !== undefined)).toBe(true)
     for (const [index, input] of ofCampaign.entries()) {
       const seed = (7 ^ Math.imul(index + 1, 0x9e37_79b1)) | 0
-      expect(fc.sample(runInput(), { seed, numRuns: 1 }))
+      expect(drawValues(runInput(), { seed, numRuns: 1 }))
         .toEqual([{ ...input, topology: { ...input.topology, disabled: undefined } }])
     }
   })
 
   const noDeletion = always("test.no-deletion", "no pod is ever deleted", [], () => ({ event }) =>
     event.type === "object.deleted" && event.resource === "pods" ? event.key : undefined)
-  it("shrinks a run, and names the violated property", { timeout: 120_000 }, () => {
+  it("shrinks a run, and names the violated property", { timeout: 120_000 }, async () => {
     const few = { operations: 12, faults: 4 }
     const property = fc.property(runInput(few), holds([noDeletion]))
-    const details = fc.check(property, { seed: 5, numRuns: 50, interruptAfterTimeLimit: 100_000 })
+    const details = await runDetails(property, { seed: 5, numRuns: 50, plugins: [fc.interruptAfterTimeLimit(100_000)] })
     expect(details.failed).toBe(true)
     const [small] = details.counterexample as [RunInput]
     expect(String(details.errorInstance)).toContain("violated test.no-deletion: no pod is ever deleted")
@@ -35,7 +37,7 @@ describe("runInput", () => {
     expect(() => holds([noDeletion])(structuredClone(small))).toThrow("no pod is ever deleted")
   })
 
-  it("keeps the original violation while shrinking, although another is easier to cause", { timeout: 120_000 }, () => {
+  it("keeps the original violation while shrinking, although another is easier", { timeout: 120_000 }, async () => {
     const late = always("test.deleted-late", "no pod is deleted late", [], () => ({ at_ms, event }) =>
       event.type === "object.deleted" && event.resource === "pods" && at_ms > 30_000 ? event.key : undefined)
     const manyCreations = always("test.are-made", "few pods are made", [], () => {
@@ -44,17 +46,17 @@ describe("runInput", () => {
         event.type === "object.created" && event.resource === "pods" && ++made > 6 ? "many" : undefined
     })
     const property = fc.property(runInput({ operations: 20, faults: 2 }), holds([late, manyCreations]))
-    const details = fc.check(property, { seed: 8, numRuns: 50, interruptAfterTimeLimit: 60_000 })
+    const details = await runDetails(property, { seed: 8, numRuns: 50, plugins: [fc.interruptAfterTimeLimit(60_000)] })
     const [small] = details.counterexample as [RunInput]
     const said = String(details.errorInstance)
     const id = [late, manyCreations].map((one) => one.id).find((one) => said.includes(one))!
     expect(() => holds([late, manyCreations].filter((one) => one.id === id))(structuredClone(small))).toThrow(id)
   })
 
-  it("shrinks with a user's own predicate", () => {
+  it("shrinks with a user's own predicate", async () => {
     const property = fc.property(runInput(), ({ operations, faults }) =>
       !operations.some(({ type }) => type === "pod.delete") || !faults.some(({ type }) => type === "process.crash"))
-    const { counterexample } = fc.check(property, { seed: 1, numRuns: 1_000 })
+    const { counterexample } = await runDetails(property, { seed: 1, numRuns: 1_000 })
     const [{ choices, faults, operations, topology }] = counterexample as [RunInput]
     expect(operations.map(({ type }) => type)).toEqual(["pod.delete"])
     expect(faults.map(({ type }) => type)).toEqual(["process.crash"])

@@ -1,7 +1,7 @@
 /**
  * Runs as a fast-check arbitrary, for users' own tests:
  *
- * fc.assert(fc.property(runInput(), holds(properties)))
+ * await fc.assert(fc.property(runInput(), holds(properties)))
  *
  * `generate` depends only on the random source and the weights; `shrink` yields the candidates of shrink.ts. `holds`
  * remembers which property an input violated and when, and checks a candidate for that property only. So runs are cut
@@ -121,17 +121,17 @@ export class RunInputs extends fc.Arbitrary<RunInput> {
     }
   }
 
-  override shrink(value: RunInput, context: unknown): fc.Stream<fc.Value<RunInput>> {
+  override shrink(value: RunInput, context: unknown): IteratorObject<fc.Value<RunInput>> {
     const outcome = outcomeOf(value)
     if (!(context instanceof Origin)) {
       const broken = foundViolations.get(value)
       const root = broken === undefined || broken.kind === "crash" ? value
         : withOwnForms(pinned(value, broken), ownForms.get(value))
-      return fc.stream(this.#from(root, outcome, new Walk(root, outcome), broken))
+      return Iterator.from(this.#from(root, outcome, new Walk(root, outcome), broken))
     }
     const walk = context.resumed()
     walk.report(outcome)
-    return fc.stream(this.#from(context.root, context.first, walk, requiredViolations.get(value)))
+    return Iterator.from(this.#from(context.root, context.first, walk, requiredViolations.get(value)))
   }
 
   *#from(root: RunInput, first: Failing, walk: Walk, broken: Broken | undefined): Generator<fc.Value<RunInput>> {

@@ -1,5 +1,4 @@
 /** Chooses which of the suites' situations a campaign plays, and in which order. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Topic } from "#properties/harness/engine/campaign/run-sources.ts"
 import { areasOf } from "#properties/harness/engine/generators/component-runs.ts"
 import { Random } from "#properties/harness/engine/generators/directed/random.ts"
@@ -56,7 +55,7 @@ const ranked = (selection: Selection): ReadonlyArray<Cases> => {
     if (topic !== undefined && !isAbout(one, topic)) return isLarge(one) ? 4 : 3
     return isLarge(one) ? 2 : Number(!uses(one, usersNeeds ?? []))
   }
-  return [...groupBy(playable(selection), rankOf)].toSorted(([a], [b]) => a - b).map(([, some]) => some)
+  return [...Map.groupBy(playable(selection), rankOf)].toSorted(([a], [b]) => a - b).map(([, some]) => some)
 }
 
 /** The seed sets the order within a rank. A run with many cases tends to come early, because they share its start. */

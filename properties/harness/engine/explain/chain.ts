@@ -18,7 +18,6 @@ import type { Line } from "#model/events.ts"
 import { type ApiObject, isKind } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver, isReady } from "#model/pod/phase.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { refOf } from "#properties/framework/object-ref.ts"
 import type { Step } from "#properties/framework/obstacles.ts"
 import { hasGoal, holdersOf, isSelecting, lackOf, partsOf } from "#properties/harness/engine/explain/goals.ts"
@@ -220,7 +219,7 @@ export class Chain {
     if (lack !== undefined && !hasLinks && !isSelecting(object, past)) add("unknown", "No further link is known.")
     this.#addRoots(roots, depth + 1)
 
-    const groups = [...groupBy(awaited, (other) => `${other.kind} ${lackOf(other, past)}`).values()]
+    const groups = [...Map.groupBy(awaited, (other) => `${other.kind} ${lackOf(other, past)}`).values()]
     const followed = this.#explained.size < objects_max ? groups.slice(0, branches_max) : []
     const omitted = groups.slice(followed.length).flat()
     if (omitted.length > 0)

@@ -3,7 +3,6 @@ import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import { isRecord } from "#model/objects/record.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { refOf, refText } from "#properties/framework/object-ref.ts"
 import type { ObjectRead } from "#properties/harness/engine/check/violation.ts"
@@ -129,7 +128,7 @@ const linksOf = (subject: Subject, lines: ReadonlyArray<Line>, violating: number
   const lastChange = (field: ReadField): number =>
     commits.findLastIndex((commit) => !equal(valueAt(objectOf(commit), field), valueAt(object, field))) + 1
   const absent = fields.filter((field) => lastChange(field) === 0 && valueAt(object, field) === undefined)
-  const written = groupBy(
+  const written = Map.groupBy(
     fields.filter((field) => !absent.includes(field)),
     lastChange
   )
@@ -161,7 +160,7 @@ export const chainOfReads = (
   violating: number | undefined
 ): ReadonlyArray<Link> => {
   const isNamed = ({ object }: Subject): boolean => [reads[0]?.uid, ...named].includes(object.metadata.uid)
-  const subjects = [...groupBy(reads, ({ uid }) => uid).values()].flatMap(
+  const subjects = [...Map.groupBy(reads, ({ uid }) => uid).values()].flatMap(
     (versions) => subjectOf(versions, lines) ?? []
   )
   const others = subjects

@@ -2,7 +2,6 @@
 import { controllerOf } from "#model/controller.ts"
 import { objectText } from "#model/difference.ts"
 import { type ApiObject, isKind } from "#model/kinds.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { type ObjectRef, refOf } from "#properties/framework/object-ref.ts"
 import { Chain } from "#properties/harness/engine/explain/chain.ts"
 import { isAtWork, lackOf, toldToWaitBy } from "#properties/harness/engine/explain/goals.ts"
@@ -80,7 +79,7 @@ const rootCauses = (stuck: ReadonlySet<ApiObject>, past: Past): ReadonlyArray<Ro
   const keyOf = (root: ApiObject): string =>
     [root.kind, (controllerOf(root) ?? root.metadata).uid, lackOf(root, past), ...graph.reasonNamesOf(root)].join()
 
-  const causes = [...groupBy(rootsOf(waits, waiters), keyOf).values()].map((roots): RootCause => {
+  const causes = [...Map.groupBy(rootsOf(waits, waiters), keyOf).values()].map((roots): RootCause => {
     const first = roots[0]!
     const affected = [...reachedFrom(roots, waiters)].slice(roots.length)
     const outermost = affected.filter((object) => waiters.get(object)!.length === 0)

@@ -6,7 +6,6 @@ import type { ApiObject, GivenObject, Resource } from "#model/kinds.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
 import { equal } from "#model/objects/equality.ts"
 import { isRecord } from "#model/objects/record.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { refOfKey } from "#properties/framework/object-ref.ts"
 import { idOfRequest, isByUser, requestIdOf } from "#properties/harness/engine/explain/writers.ts"
@@ -129,11 +128,11 @@ const known = new WeakMap<ReadonlyArray<Line>, ReadonlyArray<UserRequest>>()
 
 export const userRequestsIn = (lines: ReadonlyArray<Line>): ReadonlyArray<UserRequest> => {
   if (known.has(lines)) return known.get(lines)!
-  const commits = groupBy(
+  const commits = Map.groupBy(
     lines.filter((line) => isByUser(requestIdOf(line) ?? "")),
     requestIdOf
   )
-  const answers = groupBy(
+  const answers = Map.groupBy(
     lines.filter(({ actor, event }) => isByUser(actor) && event.type === "request.answered"),
     idOfRequest
   )

@@ -3,7 +3,7 @@ import { createWriteStream, mkdirSync, mkdtempSync, rmSync, writeFileSync } from
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { gzipSync } from "node:zlib"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { afterAll, describe, expect, it } from "vitest"
 import { stringify } from "yaml"
 import { openInput } from "#properties/harness/engine/files/input.ts"
@@ -90,12 +90,13 @@ describe("layouts", () => {
     expect((await records(text)).map(({ value }) => value)).toEqual(values)
     expect(recordsIn(text, "f").map(({ value }) => value)).toEqual(values)
   })
-  it("parses any JSON as JSON.parse does, wherever the chunks end", () => {
+  it("parses any JSON as JSON.parse does, wherever the chunks end", async () => {
     const value = fc.oneof(fc.jsonValue({ maxDepth: 1 }), fc.string({ unit: fc.constantFrom(..."\\\"[}") }))
     const list = fc.array(value, { maxLength: 3 })
     const object = fc.dictionary(fc.constantFrom("items", "object", "a"),
       fc.oneof(value, list, fc.record({ items: list })))
-    fc.assert(fc.property(fc.array(object), fc.nat(2), fc.integer({ min: 1, max: 50 }), (objects, indent, size) => {
+    const sizes = fc.integer({ min: 1, max: 50 })
+    await fc.assert(fc.property(fc.array(object), fc.nat(2), sizes, (objects, indent, size) => {
       const texts = objects.map((one) => JSON.stringify(one, null, indent))
       const [text, read] = [texts.join(""), []]
       const reader = new JsonReader("f", ({ value }) => read.push(value))

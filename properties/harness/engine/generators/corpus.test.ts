@@ -36,10 +36,10 @@ describe("the corpus", () => {
 describe("a variation", () => {
   const other = { faults: () => fc.constant([]), choices: fc.constant([]) }
   const phases = { core_ms: 1, healed_ms: 2 }
-  it("keeps most of the corpus entry, in order of time, with valid faults and all phases", () => {
+  it("keeps most of the corpus entry, in order of time, with valid faults and all phases", async () => {
     const any = fc.constantFrom(...examples()).chain(({ input }) =>
       fc.tuple(fc.constant(input), variation(input, other, phases)))
-    fc.assert(fc.property(any, ([known, { core_ms, healed_ms, faults, operations, safety_ms, topology }]) => {
+    await fc.assert(fc.property(any, ([known, { core_ms, healed_ms, faults, operations, safety_ms, topology }]) => {
       expect(known.operations.length).toBeGreaterThanOrEqual(operations.length)
       expect(known.faults.length).toBeGreaterThanOrEqual(faults.length)
       expect({ core_ms, healed_ms }).toEqual(phases)

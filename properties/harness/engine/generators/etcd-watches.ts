@@ -11,6 +11,7 @@ import { validFaults } from "#properties/harness/engine/generators/fault-constra
 import { id, logUniform } from "#properties/harness/engine/generators/numbers.ts"
 import { behind } from "#properties/harness/engine/generators/operations/compaction.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 /** etcd's own limit is 1,000 revisions, which no generated run would reach. */
 const batch = fc.constantFrom(undefined, 1, 2, 5, 1_000)
@@ -27,7 +28,7 @@ const gap = ({ topology }: RunInput) => fc.record({
 
 export const withEtcdWatches = (given: RunInput): RunInput => {
   const random = new Chance(given.seed).stream("generate/etcdWatches", "")
-  const [etcdWatchBatch, drawn] = fc.sample(fc.noBias(fc.tuple(batch, gap(given))),
+  const [etcdWatchBatch, drawn] = drawValues(fc.noBias(fc.tuple(batch, gap(given))),
     { seed: random.next() | 0, numRuns: 1 })[0]!
   const input = etcdWatchBatch === undefined ? given : { ...given, topology: { ...given.topology, etcdWatchBatch } }
   if (!input.swarm.includes("run:faults") || random.unit() >= gapShare) return input

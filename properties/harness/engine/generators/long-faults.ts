@@ -24,6 +24,7 @@ import { id, logUniform } from "#properties/harness/engine/generators/numbers.ts
 import { requestFaultOf } from "#properties/harness/engine/generators/request-faults.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { small } from "#properties/harness/engine/generators/sizes.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const longTimer_min_ms = 300_000 // ASSUMED: ordinary faults outlast the shorter timers.
 /** The distinct lengths of the long timers in these modules of limits, shortest first. */
@@ -76,7 +77,7 @@ export const withLongFault = (input: RunInput): RunInput => {
     { maxLength: repeated_max, size: "max" })
   const seed = new Chance(input.seed).stream("generators/long-faults", "fault").next() | 0
   const [fault, timer_ms, more_ms, again] =
-    fc.sample(fc.noBias(fc.tuple(candidate(input), timer, beyond_ms, repeated)), { seed, numRuns: 1 })[0]!
+    drawValues(fc.noBias(fc.tuple(candidate(input), timer, beyond_ms, repeated)), { seed, numRuns: 1 })[0]!
   const lasts_ms = timer_ms + more_ms
   const end_ms = fault.at_ms + lasts_ms
   const long = { ...fault, ...isRestart(fault) ? { restart_ms: lasts_ms } : { duration_ms: lasts_ms } } as Fault

@@ -10,6 +10,7 @@ import { requestTimeout_ms } from "#model/limits.ts"
 import { validFaults } from "#properties/harness/engine/generators/fault-constraints.ts"
 import { defined, id, logUniform } from "#properties/harness/engine/generators/numbers.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 type RequestFault = FaultOf<"request.fail">
 export type Aim = Pick<RequestFault, "process" | "resource" | "verb">
@@ -127,7 +128,7 @@ const faults_max = 6 // ASSUMED
 export const withRequestFaults = (input: RunInput): RunInput => {
   const seed = new Chance(input.seed).stream("generators/request-faults", "faults").next() | 0
   const some = fc.array(requestFaultOf(input), { minLength: 1, maxLength: faults_max, size: "max" })
-  const added = fc.sample(fc.noBias(some), { seed, numRuns: 1 })[0]!
+  const added = drawValues(fc.noBias(some), { seed, numRuns: 1 })[0]!
   return { ...input, swarm: [...input.swarm, requestOption],
     faults: validFaults([...input.faults, ...added], input.topology) }
 }

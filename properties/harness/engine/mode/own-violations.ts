@@ -1,5 +1,4 @@
 /** Saves the inputs of the violations that are Plimsoll's own, so that a user can send them in. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Broken } from "#properties/harness/engine/check/violation.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { traceOf } from "#properties/harness/engine/mode/checks.ts"
@@ -28,4 +27,6 @@ export const savedOwnFailure = (violation: OwnViolation, runs: number, out: Outp
 
 /** Returns one failure for each property, with the input of its first violation. */
 export const savedOwnFailures = (all: ReadonlyArray<OwnViolation>, out: OutputDirectory): ReadonlyArray<OwnFailure> =>
-  Array.from(groupBy(all, ({ broken }) => broken.id).values(), (same) => savedOwnFailure(same[0]!, same.length, out))
+  Array.from(Map.groupBy(all, ({ broken }) => broken.id).values(), (same) =>
+    savedOwnFailure(same[0]!, same.length, out)
+  )

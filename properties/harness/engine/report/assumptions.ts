@@ -1,6 +1,5 @@
 /** Repeats the assumptions of the users' properties beside the verdict. */
 import type { Assumptions } from "#model/events/assumptions.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { listed, type Report } from "#properties/harness/engine/report/report.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
@@ -13,7 +12,7 @@ const textOf = ({ faults, never = [] }: Assumptions = {}): string => {
 
 /** The ids of the claims, by the text of their assumptions. */
 const assumingIn = ({ claims }: Checked): ReadonlyArray<readonly [text: string, ids: string]> =>
-  [...groupBy(claims, ({ assume }) => textOf(assume))]
+  [...Map.groupBy(claims, ({ assume }) => textOf(assume))]
     .filter(([text]) => text !== "")
     .map(([text, own]) => [text, own.map(({ id }) => id).join(", ")])
 

@@ -1,5 +1,4 @@
 /** The reporter for JUnit XML. The file has a failure or an error exactly if the exit code is not 0. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import { reasonOf, statusOf } from "#properties/harness/engine/report/claims.ts"
 import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import { type Case, document } from "#properties/harness/engine/report/junit-xml.ts"
@@ -44,7 +43,7 @@ const conclusiveCase = ({ conclusion, mode }: Concluded): Case => {
 
 export const junitOf = (concluded: Concluded): string => {
   const { claims, findings, statistics } = concluded.report
-  const violated = groupBy(
+  const violated = Map.groupBy(
     findings.filter(({ waiver }) => waiver === undefined),
     ({ property }) => property
   )

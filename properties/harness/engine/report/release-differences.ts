@@ -2,12 +2,11 @@
 import { plural } from "#properties/harness/engine/counts.ts"
 import { listed, type Report } from "#properties/harness/engine/report/report.ts"
 import { releaseDifferences } from "#properties/other-releases.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 
 /** `casesOf` counts the cases that a difference has exempted. */
 export const differenceFacts = (casesOf: (name: string) => number): Report["facts"] => {
   const shown = releaseDifferences.filter(({ name }) => casesOf(name) > 0)
-  return [...groupBy(shown, ({ seenIn }) => seenIn)].flatMap(([release, differences]) =>
+  return [...Map.groupBy(shown, ({ seenIn }) => seenIn)].flatMap(([release, differences]) =>
     listed(
       `As in ${release}`,
       differences.map(({ name, says, source }) => `${name}, in ${plural(casesOf(name), "case")}: ${says} (${source})`)

@@ -1,5 +1,4 @@
 /** The resilience table for a terminal. It stays within the width of a line, and a long one merges similar rows. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import { limited } from "#properties/harness/engine/report/summary.ts"
 import { alignedTable, row } from "#properties/harness/engine/report/terminal.ts"
 import type { Resilience, ResilienceCell } from "#traces/page-data/campaign.ts"
@@ -23,7 +22,7 @@ const shortened = (label: string): string => {
 const merged = (rows: ReadonlyArray<Row>): ReadonlyArray<Row> => {
   const shapeOf = (cell: ResilienceCell | null): unknown =>
     cell && [cell.harm, cell.text.replace(/[\d,.]+|\b(?:ms|s|min)\b|\s/g, "")]
-  const groups = groupBy(rows, ({ cells, label }) => JSON.stringify([label.split(" ")[0], cells.map(shapeOf)]))
+  const groups = Map.groupBy(rows, ({ cells, label }) => JSON.stringify([label.split(" ")[0], cells.map(shapeOf)]))
   return [...groups.values()].map(([first, ...others]) => ({
     ...first!,
     label: others.length === 0 ? first!.label : `${first!.label} (+${others.length})`

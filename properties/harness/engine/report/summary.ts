@@ -1,6 +1,5 @@
 /** The rows that the text, the index page and the Markdown summary all show. */
 import { JsonPointer } from "effect"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { count, plural, total } from "#properties/harness/engine/counts.ts"
 import { reasonOf, statusOf } from "#properties/harness/engine/report/claims.ts"
 import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
@@ -43,7 +42,7 @@ const amountOf = (claims: ReadonlyArray<Claim>): string => {
 
 /** "of storage, kubelet, job and 4 other components", with the most claims first; or the ids, for one component. */
 const namesOf = (claims: ReadonlyArray<Claim>): string => {
-  const groups = [...groupBy(claims, ({ id }) => id.split(".")[0]!)].toSorted((a, b) => b[1].length - a[1].length)
+  const groups = [...Map.groupBy(claims, ({ id }) => id.split(".")[0]!)].toSorted((a, b) => b[1].length - a[1].length)
   const all = groups.length === 1 ? claims.map(({ id }) => id) : groups.map(([name]) => name)
   const names = all.slice(0, named_max).join(", ")
   const others = all.length - named_max
@@ -79,7 +78,7 @@ const idleLines = (claims: ReadonlyArray<Claim>, isVerbose: boolean): ReadonlyAr
   const unreached = claims.filter(({ isRequested, reason }) => reason === undefined && !isRequested)
   const shared = new Set(isVerbose || unreached.length <= named_max ? [] : unreached)
   const reasonIn = (claim: Claim): string => (shared.has(claim) ? "never exercised" : reasonOf(claim))
-  const groups = [...groupBy(claims, reasonIn)].toSorted((a, b) => b[1].length - a[1].length)
+  const groups = [...Map.groupBy(claims, reasonIn)].toSorted((a, b) => b[1].length - a[1].length)
   const lines = groups.map(([reason, group]) => {
     if (group.length <= named_max) return `${group.map(({ id }) => id).join(", ")}: ${reason}`
     if (!isVerbose) return `${amountOf(group)} (${namesOf(group)}): ${reason}`
@@ -190,7 +189,7 @@ export const shownViolations = ({ findings }: Report, isVerbose: boolean): Reado
   if (isVerbose) return violations
   const keyOf = (finding: Finding): unknown =>
     finding.cause === undefined ? finding : `${finding.property} ${finding.cause}`
-  return Array.from(groupBy(violations, keyOf).values(), ([first, ...others]) => {
+  return Array.from(Map.groupBy(violations, keyOf).values(), ([first, ...others]) => {
     if (others.length === 0) return first!
     const text = `${count(others.length + 1)} violations have this cause (--verbose lists all)`
     return { ...first!, details: [...first!.details, ["Count", text]] }

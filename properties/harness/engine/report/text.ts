@@ -1,5 +1,4 @@
 /** The reporter for a terminal. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import { commandText } from "#properties/harness/engine/report/command-text.ts"
 import { type Concluded, type Finding, listed, optionalRow } from "#properties/harness/engine/report/report.ts"
 import { findingRows, limited, shownViolations, summaryRows } from "#properties/harness/engine/report/summary.ts"
@@ -50,7 +49,7 @@ export const textOf = (
   const sections: Array<string> = []
   const opening = violations.length === 0 ? [] : (report.opening ?? [])
   if (opening.length > 0) sections.push(opening.map((fact) => row(...fact)).join("\n"))
-  for (const findings of groupBy(violations, ({ property }) => property).values()) {
+  for (const findings of Map.groupBy(violations, ({ property }) => property).values()) {
     const texts = findings.map((finding, i) =>
       findingText(i === 0 ? finding : { ...finding, invariants: [] }, isVerbose)
     )

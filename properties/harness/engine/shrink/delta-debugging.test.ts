@@ -10,7 +10,7 @@ const upTo = (length) => Array.from({ length }, (_, index) => index)
 
 it("finds exactly the items that the failure needs", () =>
   fc.assert(
-    fc.asyncProperty(fc.subarray(upTo(20)), fc.boolean(), async (needed, testsParts) => {
+    fc.property(fc.subarray(upTo(20)), fc.boolean(), async (needed, testsParts) => {
       const fails = (items) => needed.every((item) => items.includes(item))
       expect(await minimized(upTo(20), { ...search(fails), testsParts })).toEqual({ failure: needed, isMinimal: true })
     }),

@@ -2,7 +2,6 @@
  * Decides which cases share a cluster. A program that misses a change may still do the work when another case's change
  * wakes it. So the cases of one cluster make the same kind of change, at the same time.
  */
-import { groupBy } from "#properties/framework/group-by.ts"
 import { failsOneWrite } from "#properties/framework/history/recovery.ts"
 import type { Case } from "#properties/harness/cases/case.ts"
 import { lengthOf_ms, sharedFaultsOf } from "#properties/harness/engine/suite/input.ts"
@@ -54,7 +53,7 @@ const inEqualParts = (cases: ReadonlyArray<Case>): ReadonlyArray<ReadonlyArray<C
 
 /** The cases of each group can share a cluster. A group may be too large for one run. */
 export const sharingGroups = (cases: ReadonlyArray<Case>, clock: Sharing): ReadonlyArray<ReadonlyArray<Case>> => [
-  ...groupBy(cases, (one) => keyOf(one, clock)).values()
+  ...Map.groupBy(cases, (one) => keyOf(one, clock)).values()
 ]
 
 /** The cases of each run. Those without faults come first, because they find most bugs and take the least time. */

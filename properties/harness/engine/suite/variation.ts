@@ -6,7 +6,6 @@ import { Struct } from "effect"
 import * as fc from "fast-check"
 import type { Operation } from "#model/events/operations.ts"
 import type { SessionStep } from "#model/events/operations/sessions.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { phasesOf } from "#properties/harness/engine/generators.ts"
 import type { Random } from "#properties/harness/engine/generators/directed/random.ts"
 import type { Tried } from "#properties/harness/engine/generators/directed/tried.ts"
@@ -58,7 +57,7 @@ const sitesIn = (cases: Cases): ReadonlyArray<ReadonlyArray<Site>> => {
     const sites = cases.flatMap((one) =>
       [...one.given, ...(one.when ?? [])].flatMap((step) => extremesIn(step).map((extreme) => ({ one, step, extreme })))
     )
-    knownSites.set(cases, [...groupBy(sites, keyOf).values()])
+    knownSites.set(cases, [...Map.groupBy(sites, keyOf).values()])
   }
   return knownSites.get(cases)!
 }
@@ -119,7 +118,7 @@ const varied = (operation: Operation, random: Random): Operation => {
 /** The cases of a group concern one component, and can share a cluster. */
 export const variationGroups = (cases: Cases): ReadonlyArray<Cases> => {
   const small = cases.filter((one) => !isLarge(one))
-  return [...groupBy(small, ({ component }) => component).values()].flatMap((own) => sharingGroups(own, "virtual"))
+  return [...Map.groupBy(small, ({ component }) => component).values()].flatMap((own) => sharingGroups(own, "virtual"))
 }
 
 const withFaults = (cases: Cases, random: Random): Cases => {

@@ -14,7 +14,7 @@ const requireGo: Effect.Effect<unknown, BadInput> = Effect.mapError(
   runGo({ program: "go", directory: tmpdir(), variables: {} }, ["version"]),
   ({ message }) =>
     new BadInput({
-      message: `Plimsoll builds the real Kubernetes with Go 1.26 or newer (https://go.dev/dl): ${message}`
+      message: `Plimsoll builds the real Kubernetes with Go 1.27 or newer (https://go.dev/dl): ${message}`
     })
 )
 

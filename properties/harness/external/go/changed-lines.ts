@@ -3,7 +3,6 @@ import { spawnSync } from "node:child_process"
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { devNull } from "node:os"
 import { join, relative, resolve } from "node:path"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Block, CoveredBlock } from "#properties/harness/external/go/coverage.ts"
 import type { GoPackage } from "#properties/harness/external/go/packages.ts"
 import { treeOf } from "#properties/harness/engine/files/git-revision.ts"
@@ -113,7 +112,7 @@ export const placedLines = <B extends Block>(
   changes: ReadonlyArray<ChangedFile>,
   blocks: ReadonlyArray<B>
 ): ReadonlyArray<{ readonly line: number; readonly blocks: ReadonlyArray<B> }> => {
-  const byFile = groupBy(blocks, ({ file }) => file)
+  const byFile = Map.groupBy(blocks, ({ file }) => file)
   return changes.flatMap(({ importPath, lines, name, path }) => {
     const ofFile = byFile.get(`${importPath}/${name}`) ?? byFile.get(path) ?? []
     return lines.map((line) => ({

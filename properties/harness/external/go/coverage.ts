@@ -1,7 +1,6 @@
 /** The statement coverage of a program that was built with -cover. overlay/coverage.go.txt has the program's side. */
 import { dirname } from "node:path"
 import { Effect } from "effect"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { sumOf } from "#properties/harness/engine/counts.ts"
 import type { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { runAlone } from "#properties/harness/external/virtual-time/run-alone.ts"
@@ -99,13 +98,13 @@ export const packageOf = ({ file }: Block): string => (file.startsWith("/") ? "m
 
 /** In the order of their names. */
 export const packageShares = (blocks: ReadonlyArray<CoveredBlock>): ReadonlyArray<PackageShare> =>
-  Array.from(groupBy(blocks, packageOf), ([name, own]) => ({ name, ...shareOf(own) })).sort((a, b) =>
+  Array.from(Map.groupBy(blocks, packageOf), ([name, own]) => ({ name, ...shareOf(own) })).sort((a, b) =>
     a.name < b.name ? -1 : 1
   )
 
 /** The largest comes first. */
 export const unreachedFunctions = (blocks: ReadonlyArray<CoveredBlock>): ReadonlyArray<UnreachedFunction> =>
-  [...groupBy(blocks, (block) => `${block.file} ${block.function}`).values()]
+  [...Map.groupBy(blocks, (block) => `${block.file} ${block.function}`).values()]
     .filter((own) => own.every(({ hasRun }) => !hasRun))
     .map((own) => ({
       name: own[0]!.function.replace(/^\*/, ""),

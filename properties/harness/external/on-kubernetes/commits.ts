@@ -9,7 +9,6 @@ import { externalWriter } from "#model/events/api-server.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import { builtInResourceOf } from "#model/kinds/catalogue.ts"
 import { parseExactJson } from "#model/objects/large-integers.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { KeyChange, MemberOutput } from "#properties/harness/engine/generators/member-output.ts"
 import { methodOf, type WatchResponse } from "#properties/harness/external/real-etcd/api.ts"
 import type { GrpcClient } from "#properties/harness/external/real-etcd/grpc.ts"
@@ -87,7 +86,7 @@ export class Commits {
   watch(grpc: GrpcClient, { emit, isCurrent, onEnd }: Watcher): void {
     const onResponse = ({ canceled, events }: WatchResponse): void => {
       if (canceled || !isCurrent()) return onEnd()
-      for (const [revision, changes] of groupBy(events, ({ kv }) => kv.modRevision)) {
+      for (const [revision, changes] of Map.groupBy(events, ({ kv }) => kv.modRevision)) {
         if (revision <= this.revision) continue
         this.revision = revision
         const origin = originIn(changes)

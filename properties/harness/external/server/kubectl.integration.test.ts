@@ -20,9 +20,9 @@ spec:
     additionalPrinterColumns: [{name: Size, type: integer, jsonPath: .size}]
     schema: {openAPIV3Schema: {type: object, properties: {size: {type: integer, default: 3}}}}`
 
-const serve = async (node, ...flags) => {
+const serve = async (...flags) => {
   const out = newDirectory()
-  const child = spawn(node, [launcher, "serve", "--out", out, ...flags])
+  const child = spawn(process.execPath, [launcher, "serve", "--out", out, ...flags])
   const closed = once(child, "close")
   onTestFinished(() => {
     child.kill("SIGKILL")
@@ -47,7 +47,7 @@ const serve = async (node, ...flags) => {
 }
 
 it("serves kubectl, holds, and replays", async () => {
-  const { kubectl, out, stop } = await serve(process.execPath)
+  const { kubectl, out, stop } = await serve()
   expect(statSync(join(out, "kubeconfig")).mode & 0o777).toBe(0o600)
   expect(kubectl("get nodes")).toMatch(/^NAME +STATUS +ROLES +AGE +VERSION\n(node-\w+ +Ready .*\n){3}$/)
   kubectl("create deployment web --image nginx:1 --replicas 3")
@@ -71,8 +71,8 @@ it("serves kubectl, holds, and replays", async () => {
   expect(plimsoll("replay", join(out, "session-1.ndjson")).stdout).toContain("byte for byte")
 })
 
-it("runs on the oldest Node, and loses no answered request when it is killed", async () => {
-  const { kubectl, out, stop } = await serve("node20")
+it("loses no answered request when it is killed", async () => {
+  const { kubectl, out, stop } = await serve()
   kubectl("create configmap answered")
   expect(kubectl("get configmaps")).toContain("answered")
   await stop("SIGKILL")
@@ -82,7 +82,7 @@ it("runs on the oldest Node, and loses no answered request when it is killed", a
 })
 
 it("prints one JSON document at SIGTERM", async () => {
-  const { kubectl, out, stop } = await serve(process.execPath, "--json")
+  const { kubectl, out, stop } = await serve("--json")
   kubectl("create configmap a")
   // The other request is the session's own, which creates the default StorageClass.
   expect(JSON.parse((await stop("SIGTERM")).stdout))

@@ -1,6 +1,7 @@
 import * as fc from "fast-check"
 import { expect, it, onTestFinished } from "vitest"
 import { served } from "#properties/testing/served.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const cases = Number(process.env.PLIMSOLL_CASES ?? 600)
 const template = { metadata: { labels: { app: "a" } }, spec: { containers: [{ name: "a", image: "a" }] } }
@@ -47,7 +48,7 @@ it("answers every malformed request with a Status, and the cluster goes on", asy
   const session = await served()
   onTestFinished(session.remove)
   const [codes, wrong] = [new Set(), []]
-  for (const one of fc.sample(requests, { seed: Number(process.env.PLIMSOLL_SEED ?? 1), numRuns: cases })) {
+  for (const one of drawValues(requests, { seed: Number(process.env.PLIMSOLL_SEED ?? 1), numRuns: cases })) {
     const { accept, body, method, patchType, path, query, type } = one
     const answer = await session.send(method, `${path}?${new URLSearchParams(query)}`,
       { body, headers: { accept, "content-type": method === "PATCH" ? patchType : type } })

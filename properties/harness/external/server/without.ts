@@ -10,7 +10,6 @@ import {
   replaceableControllers,
   type Replaced
 } from "#model/events/replaceable.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { isNameOf } from "#properties/harness/engine/component-aliases.ts"
 import type { RunInput, Topology } from "#properties/harness/engine/generators/run-input.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
@@ -50,7 +49,7 @@ export const replacedPartsOf = (replaced: Replaced): ReadonlyArray<string> => co
 /** One group for each zone, which keeps its size. */
 const cloudFor = ({ workers }: Topology): NonNullable<Topology["cloud"]> => ({
   groups: Array.from(
-    groupBy(workers, ({ zone }) => zone),
+    Map.groupBy(workers, ({ zone }) => zone),
     ([zone, members]) => ({
       name: zone === "" ? "pool" : zone,
       zone,

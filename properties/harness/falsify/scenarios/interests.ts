@@ -2,7 +2,6 @@
  * Rates the entries of the tables by a property's interests. Those are the resources that it needs, the fields that it
  * has read, and the words in the source of its callbacks. A word that few entries have counts most.
  */
-import * as fc from "fast-check"
 import { type Disturbance, excludedBy } from "#model/events/assumptions.ts"
 import { builtInKind, builtInResources } from "#model/kinds/catalogue.ts"
 import type { Property } from "#properties/framework/property.ts"
@@ -17,6 +16,7 @@ import { peerFeatures } from "#properties/harness/falsify/scenarios/peer-feature
 import { podFeatures } from "#properties/harness/falsify/scenarios/pod-features.ts"
 import { timerStarts } from "#properties/harness/falsify/scenarios/timers.ts"
 import { workloadFeatures } from "#properties/harness/falsify/scenarios/workload-features.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 /** The features that either workload can have. */
 export const ownFeatures: Features = { ...podFeatures, ...workloadFeatures, ...objectFeatures }
@@ -41,7 +41,7 @@ const structuralKeys =
   /"(?:job|container|objects|nodes|peer|peerKind|peerOrder|until|target|nodeOf|patch|for|advance|apply)":(?:"[^"]*")?/g
 
 const wordsOfEntry = ({ causes = "", kinds = workloadKinds, values }: Entry<unknown>): ReadonlySet<string> => {
-  const sampled = JSON.stringify(fc.sample(values(kinds[0]!), { seed: 1, numRuns: samples }))
+  const sampled = JSON.stringify(drawValues(values(kinds[0]!), { seed: 1, numRuns: samples }))
   // The Deployments and the target of an autoscaler are not what an entry is about.
   return wordsIn(`${causes} ${sampled.replace(structuralKeys, "").replaceAll('"Deployment"', "")}`)
 }

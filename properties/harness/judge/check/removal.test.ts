@@ -1,5 +1,5 @@
 /** Less information never gives more blame. PLIMSOLL_CASES sets the number of removals from each kind of input. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { afterAll, expect, it } from "vitest"
 import { readShown } from "#properties/harness/cli/commands/show/input.ts"
 import { Chain } from "#properties/harness/engine/explain/chain.ts"
@@ -12,13 +12,14 @@ import { inputOf } from "#properties/harness/engine/suite/input.ts"
 import { judged, Scratch } from "#properties/testing/judge-inputs.ts"
 import { SimulatedRecording } from "#properties/testing/simulated-recording.ts"
 import { realRecords, recordings } from "#traces/fixtures/real.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const scratch = new Scratch()
 afterAll(() => scratch.remove())
 
 const cases = Number(process.env["PLIMSOLL_CASES"] ?? 10)
 const seed = Number(process.env["PLIMSOLL_SEED"] ?? 1)
-const sample = (arbitrary, index, numRuns = 1) => fc.sample(arbitrary, { seed: 1_000 * seed + index, numRuns })
+const sample = (arbitrary, index, numRuns = 1) => drawValues(arbitrary, { seed: 1_000 * seed + index, numRuns })
 
 const isWrite = ({ type }) => ["ADDED", "MODIFIED", "DELETED"].includes(type)
 const objectsIn = (record) => (isWrite(record) ? [record.object] : (record.object?.items ?? []))

@@ -3,7 +3,6 @@
  * trace is about those writes, so its verdict is inconclusive.
  */
 import type { Line } from "#model/events.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { isSource, type Need, needsOf, sourceOf, sources } from "#properties/framework/required-events.ts"
 import type { AnyComponent } from "#properties/framework/specification/component.ts"
@@ -26,7 +25,7 @@ export class UncheckedWrites {
   readonly #seen = new Set<Output>()
 
   constructor(properties: ReadonlyArray<Property>) {
-    this.#byType = groupBy(properties.flatMap(outputsOf), ({ type }) => type)
+    this.#byType = Map.groupBy(properties.flatMap(outputsOf), ({ type }) => type)
   }
 
   onEvent({ actor, event }: Line): void {
@@ -37,7 +36,7 @@ export class UncheckedWrites {
 
   /** One sentence for each type of write of which no property could be checked. */
   reasons(metNeeds: ReadonlySet<Need>): ReadonlyArray<string> {
-    return [...groupBy([...this.#seen], ({ type }) => type)].flatMap(([type, outputs]) => {
+    return [...Map.groupBy([...this.#seen], ({ type }) => type)].flatMap(([type, outputs]) => {
       const lacking = outputs.map(({ property }) => needsOf(property).filter((need) => !metNeeds.has(need)))
       if (lacking.some((needs) => needs.length === 0)) return []
       const names = lacking[0]!.map((need) => (isSource(need) ? sources[need] : `committed ${need}`))

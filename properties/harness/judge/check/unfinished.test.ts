@@ -1,5 +1,5 @@
 /** `judge` on the recordings of an implementation that is not finished, and on those with users' writes. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { afterAll, describe, expect, it } from "vitest"
 import { run } from "#properties/harness/engine/run.ts"
 import { casesOf } from "#properties/harness/cases/suites.ts"
@@ -9,6 +9,7 @@ import { judged, Scratch } from "#properties/testing/judge-inputs.ts"
 import { SimulatedRecording } from "#properties/testing/simulated-recording.ts"
 import { realRecords } from "#traces/fixtures/real.ts"
 import { missingFields } from "#properties/harness/judge/check/object-fields.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const scratch = new Scratch()
 afterAll(() => scratch.remove())
@@ -68,7 +69,7 @@ describe("a field that the server leaves out", () => {
         )
       const paths = new Set()
       visitAll(recordsOf(name), (path) => identity.test(path) || paths.add(path))
-      const [shuffled] = fc.sample(fc.shuffledSubarray([...paths], { minLength: paths.size }), { seed: 1, numRuns: 1 })
+      const [shuffled] = drawValues(fc.shuffledSubarray([...paths], { minLength: paths.size }), { seed: 1, numRuns: 1 })
       expect(paths.size).toBeGreaterThan(200)
       // Without a field that the rules need, the checks of its resource end. So such fields have groups of their own.
       const needed = resources.flatMap((resource) => missingFields(resource, {}).map((path) => `${resource}.${path}.`))

@@ -1,5 +1,5 @@
 /** Optional fields may be absent from any recorded object, and users' strings may be anything. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
 import { resolved } from "#model/objects/zero-values.ts"
@@ -12,6 +12,7 @@ import { isSource, needsOf } from "#properties/framework/required-events.ts"
 import { History } from "#properties/framework/history.ts"
 import { recordedLines } from "#properties/testing/recordings.ts"
 import { recordings } from "#traces/fixtures/real.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const numRuns = Number(process.env["PLIMSOLL_CASES"] ?? 15)
 const checkable =
@@ -91,10 +92,11 @@ const linesOf = (file) => cache.get(file) ?? cache.set(file, recordedLines(file)
 const short = recordings.filter((file) => !file.startsWith("chaos"))
 
 describe("absent optional fields", () => {
-  it("make no property and no guard throw", () => {
+  it("make no property and no guard throw", async () => {
     const rate = fc.constantFrom(0.01, 0.05, 0.2, 0.5)
-    fc.assert(fc.property(fc.constantFrom(...short), rate, fc.boolean(), fc.integer(), (file, p, isByPath, seed) => {
-      const dice = fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: 1_009 })
+    const files = fc.constantFrom(...short)
+    await fc.assert(fc.property(files, rate, fc.boolean(), fc.integer(), (file, p, isByPath, seed) => {
+      const dice = drawValues(fc.noBias(fc.nat(999)), { seed, numRuns: 1_009 })
       let thrown = 0
       const roll = () => dice[thrown++ % dice.length] < 1_000 * p
       const byPath = new Map()

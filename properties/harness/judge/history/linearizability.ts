@@ -4,7 +4,6 @@
  */
 import { search, type Operation, type Verdict } from "#properties/cluster/linearizability/any-model.ts"
 import { Transactions } from "#properties/cluster/linearizability/transactions.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { type Sliced, unlessAborted } from "#properties/harness/engine/processes/slices.ts"
 import { describeOperation, withoutCompletion, type History, type HistoryOperation }
   from "#properties/harness/judge/jepsen/operations.ts"
@@ -47,7 +46,7 @@ const objectsOf = (operations: ReadonlyArray<HistoryOperation>): ReadonlyArray<R
     return at
   }
   for (const { steps } of operations) for (const { key } of steps) parents.set(rootOf(key), rootOf(steps[0]!.key))
-  return [...groupBy(operations, ({ steps }) => rootOf(steps[0]!.key)).values()]
+  return [...Map.groupBy(operations, ({ steps }) => rootOf(steps[0]!.key)).values()]
 }
 
 interface SearchResult { readonly model: Transactions; readonly verdict: Verdict<Operation & { op: HistoryOperation }> }

@@ -8,7 +8,6 @@ import type { InputRecord, Parsed } from "#properties/harness/engine/files/recor
 import { firstRecordsOf, recordsOf } from "#properties/harness/engine/files/records.ts"
 import { isWatchEvent } from "#properties/harness/judge/read/formats/watch.ts"
 import { isStored, itemsOf } from "#properties/harness/judge/read/observations.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 
 export interface Candidate {
   readonly input: Input
@@ -49,7 +48,7 @@ const kindIn = ({ firstRecords }: Candidate): unknown => {
 export const snapshotsAmong = async (candidates: ReadonlyArray<Candidate>): Promise<ReadonlySet<Input>> => {
   const unchanged: Array<Candidate> = []
   for (const candidate of candidates) if (!(await showsChanges(candidate))) unchanged.push(candidate)
-  const byKind = groupBy(candidates, (candidate) => String(kindIn(candidate)))
+  const byKind = Map.groupBy(candidates, (candidate) => String(kindIn(candidate)))
   const isIdleWatch = (candidate: Candidate): boolean =>
     unchanged.length < candidates.length && byKind.get(String(kindIn(candidate)))!.length === 1
   return new Set(unchanged.filter((candidate) => !isIdleWatch(candidate)).map(({ input }) => input))

@@ -27,9 +27,10 @@ describe("streams of one etcd", () => {
       "change 12"])
     expect(order.stragglers).toBe(0)
   })
-  it("come out in order however they are interleaved within the time that is allowed", () => {
+  it("come out in order however they are interleaved within the time that is allowed", async () => {
     const streams = ["pods", "nodes", "leases"]
-    fc.assert(fc.property(fc.array(fc.record({ of: fc.nat(2), late_ms: fc.nat(900) }), { maxLength: 60 }), (all) => {
+    const deliveries = fc.array(fc.record({ of: fc.nat(2), late_ms: fc.nat(900) }), { maxLength: 60 })
+    await fc.assert(fc.property(deliveries, (all) => {
       // Each stream keeps its own order, and only its delivery is delayed.
       const last = [0, 0, 0]
       const heard = all.map(({ late_ms, of }, i) => {

@@ -31,20 +31,20 @@ const textOf = (words) => {
 }
 
 /** `parse` returns whether it accepted the input. A generator that gives only one of the two shows nothing. */
-const bothOutcomes = (arbitrary, parse) => {
+const bothOutcomes = async (arbitrary, parse) => {
   const outcomes = new Set()
-  fc.assert(
+  await fc.assert(
     fc.property(arbitrary, (input) => void outcomes.add(parse(input))),
     settings
   )
   expect([...outcomes].toSorted()).toEqual([false, true])
 }
 
-it.each(["kubectl", "standard"])("YAML in the syntax %s gives documents, or an error with a line", (syntax) => {
+it.each(["kubectl", "standard"])("YAML in the syntax %s gives documents, or an error with a line", async (syntax) => {
   const tokens =
     "a 1 0x1 ~ :· : -· ?· \n \n· \n·· \t [ ] { } , ' \" \\ \\u12 &a· *a <<:· ! !!int· !!binary· | >- |2 " +
     "# ·# --- ... %YAML \r \u00a0 .inf __proto__"
-  bothOutcomes(textOf(tokens), (text) => {
+  await bothOutcomes(textOf(tokens), (text) => {
     try {
       for (const { lineAt } of parseDocuments(text, "file", syntax)) expect(lineAt(["a", 0])).toBeGreaterThan(0)
       return true
@@ -58,12 +58,12 @@ it.each(["kubectl", "standard"])("YAML in the syntax %s gives documents, or an e
 
 const sample = { a: [1, { a: "b" }, null], b: "text", c: { a: 1.5 } }
 
-it("CEL gives a value or a reason", () => {
+it("CEL gives a value or a reason", async () => {
   const tokens =
     "self self .a .b .?c [0] [?1] 1 -1 9223372036854775807 1u 1.5 1e999 'a' '\\u12 b'a' r\" ''' true " +
     "null ( ) [ ] { } , : ? ! - + * / % == < && || ·in· has( size( int( string( duration( timestamp( " +
     "quantity( .map(x, .all(x, x .matches( .substring( .format( .orValue( // \n"
-  bothOutcomes(textOf(tokens), (text) => {
+  await bothOutcomes(textOf(tokens), (text) => {
     const program = compile(text, { variables: { self: dyn } })
     if (typeof program === "string") return program === "" ? undefined : false
     try {
@@ -75,18 +75,18 @@ it("CEL gives a value or a reason", () => {
   })
 })
 
-it("JSONPath gives values, or is refused", () => {
+it("JSONPath gives values, or is refused", async () => {
   const tokens =
     ". .a .a .c .. .* [ ] [0] [*] [-1] [0:2] [::0] [0,1] ['a'] [?( [?(@.a )] @ $ == != < \"b\" ' 1 1e999 " +
     ", : { } \\ · .constructor"
-  bothOutcomes(textOf(tokens), (text) => {
+  await bothOutcomes(textOf(tokens), (text) => {
     const path = compileJsonPath(text)
     path?.(sample)
     return path !== undefined
   })
 })
 
-it("a JSON patch gives a document or is refused, and changes neither its target nor a prototype", () => {
+it("a JSON patch gives a document or is refused, and changes neither its target nor a prototype", async () => {
   const pointer = textOf("/a /a /b /c /0 /1 /- /-1 /01 /9 / ~0 ~1 ~ /__proto__ /constructor /prototype /length")
   const op = fc.constantFrom("add", "remove", "replace", "move", "copy", "test", "other")
   const operation = fc.record(
@@ -94,7 +94,7 @@ it("a JSON patch gives a document or is refused, and changes neither its target 
     { requiredKeys: ["op"] }
   )
   const before = JSON.stringify(sample)
-  bothOutcomes(
+  await bothOutcomes(
     fc.array(fc.oneof({ weight: 9, arbitrary: operation }, { weight: 1, arbitrary: fc.jsonValue() }), { maxLength: 3 }),
     (patch) => {
       const result = applyJsonPatch(sample, patch)
@@ -108,12 +108,12 @@ it("a JSON patch gives a document or is refused, and changes neither its target 
   )
 })
 
-it("a shell script gives a prediction", () => {
+it("a shell script gives a prediction", async () => {
   const tokens =
     "sleep· 1 1e999 -1 true false exit· echo· exec· trap· sh·-c· eval· x x=1 $x ${x:- $( $(( ` ' \" \\ ( " +
     ") {· ;} ; ;· & && || | > <<E\n \n · if· then· else· fi while· until· do· done for·x·in· case· esac " +
     "f()· f [· ·] # seq· !·"
-  bothOutcomes(textOf(tokens), (text) => {
+  await bothOutcomes(textOf(tokens), (text) => {
     const { isPlain, sleep_ms = 0 } = predict(["sh", "-c", text])
     expect(sleep_ms).toBeGreaterThanOrEqual(0)
     return isPlain

@@ -37,7 +37,7 @@ const keepAlive_ms = 30_000
 /** Aborts when `signal` does, or after `ms`. */
 export const withTimeout = (signal: AbortSignal, ms: number): AbortSignal => {
   const timeout = AbortSignal.timeout(ms)
-  // Node 20 may garbage-collect a timeout that only AbortSignal.any refers to; a listener keeps it alive.
+  // Node may garbage-collect a timeout that only AbortSignal.any refers to; a listener keeps it alive.
   timeout.addEventListener("abort", () => undefined, { once: true })
   return AbortSignal.any([signal, timeout])
 }

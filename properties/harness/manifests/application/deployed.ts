@@ -2,7 +2,6 @@
 import { isDeepStrictEqual } from "node:util"
 import type { Warning } from "#model/events/steps.ts"
 import { classNameOf } from "#model/objects/volume-constants.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { templateOf } from "#properties/harness/manifests/application/objects.ts"
 import { nameOf } from "#properties/harness/engine/files/bad-input.ts"
 import {
@@ -55,7 +54,7 @@ export const withAssumedBindings = (manifests: Manifests, maySupply: MaySupply):
 export const withoutDuplicates = (manifests: Manifests, onWarning: (warning: Warning) => void): Manifests => {
   const ordinary = manifests.filter(({ object }) => !isHook(object))
   const replaced = new Set<Manifest>()
-  for (const copies of groupBy(
+  for (const copies of Map.groupBy(
     ordinary,
     ({ object }) => `${object.apiVersion.split("/")[0]} ${subjectOf(object)}`
   ).values()) {

@@ -1,7 +1,6 @@
 /** Distinguishes a custom kind without a definition from a mistake in a built-in one. */
 import { apiVersionOf, type Kind } from "#model/kinds.ts"
 import { builtInKind, builtInResources, noMatches } from "#model/kinds/catalogue.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
@@ -20,7 +19,7 @@ const groupOf = ({ apiVersion }: ManifestObject): string => (apiVersion.includes
 /** "Certificate, Widget (2)". */
 export const kindCounts = (objects: ReadonlyArray<ManifestObject>): string =>
   [
-    ...groupBy(objects, (one) =>
+    ...Map.groupBy(objects, (one) =>
       builtInGroups.has(groupOf(one)) || !builtInKinds.has(one.kind) ? one.kind : `${one.kind}.${groupOf(one)}`
     )
   ]

@@ -3,7 +3,6 @@
  * such a workload may work only because its new pod happened to get the old pod's node.
  */
 import type { ScriptObject, Step, Warning } from "#model/events/steps.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Trial } from "#properties/harness/manifests/application/plan.ts"
 import {
   numberAt,
@@ -83,7 +82,7 @@ export const claimUsersByNode = (
 ): ReadonlyMap<string, ReadonlyArray<ScriptObject>> => {
   const nodes = new Map(placement.map((placed) => [placed.subject, placed.nodes[0]]))
   const users = rollable(objects).filter((workload) => claimsOf(workload).length > 0 && nodes.get(subjectOf(workload)))
-  return groupBy(users, (workload) => nodes.get(subjectOf(workload))!)
+  return Map.groupBy(users, (workload) => nodes.get(subjectOf(workload))!)
 }
 
 /** One trial for each such node, in which every new pod goes to another node if one fits. */

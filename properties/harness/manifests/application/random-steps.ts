@@ -13,6 +13,7 @@ import type { Application } from "#properties/harness/manifests/application/prep
 import { replicaRange } from "#properties/harness/manifests/application/replica-range.ts"
 import { logUniform } from "#properties/harness/engine/generators/numbers.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 type Weighted = { readonly weight: number; readonly arbitrary: fc.Arbitrary<Step> }
 
@@ -133,6 +134,6 @@ const samples_max = 100
 export const sampleWith = (
   arbitrary: fc.Arbitrary<ReadonlyArray<Step>>, seed: number, fault: FaultClass | undefined
 ): ReadonlyArray<Step> => {
-  const samples = fc.sample(arbitrary, { seed, numRuns: fault === undefined ? 1 : samples_max })
+  const samples = drawValues(arbitrary, { seed, numRuns: fault === undefined ? 1 : samples_max })
   return samples.find((steps) => steps.map(faultClassOf).includes(fault)) ?? samples[0]!
 }

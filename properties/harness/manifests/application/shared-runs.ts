@@ -5,7 +5,6 @@
  */
 import type { ScriptObject, Step } from "#model/events/steps.ts"
 import type { selects } from "#model/objects/label-selector.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { templateOf, valuesAt } from "#properties/harness/manifests/application/objects.ts"
 import type { Plan, Trial } from "#properties/harness/manifests/application/plan.ts"
 import type { Application } from "#properties/harness/manifests/application/prepare.ts"
@@ -70,7 +69,9 @@ const jointRuns = (
   { topology }: Application,
   placement: Placement
 ): ReadonlyArray<Sharing> => {
-  const zones = [...groupBy(topology.workers, ({ zone }) => zone).values()].map((all) => all.map(({ name }) => name))
+  const zones = [...Map.groupBy(topology.workers, ({ zone }) => zone).values()].map((all) =>
+    all.map(({ name }) => name)
+  )
   const size_max = Math.max(...zones.map(({ length }) => length)) + 1
   const fit = (nodes: ReadonlyArray<string>): boolean =>
     nodes.length <= size_max &&

@@ -5,7 +5,6 @@
 import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import { dnsSubdomain } from "#model/objects/names.ts"
 import { classNameOf } from "#model/objects/volume-constants.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { type Need, needsOf } from "#properties/harness/manifests/application/needs.ts"
 import { valuesAt } from "#properties/harness/manifests/application/objects.ts"
 import { workloadsAllowedTo } from "#properties/harness/manifests/application/permissions.ts"
@@ -135,7 +134,7 @@ export const suppliedFor = (
   const providers = new Map<string, string>()
   const notes: Array<string> = []
   const warnings: Array<Warning> = []
-  for (const [missing, needs] of groupBy(all.flatMap(needsOf), subjectOf)) {
+  for (const [missing, needs] of Map.groupBy(all.flatMap(needsOf), subjectOf)) {
     const isNeededFirst = first.includes(needs[0]!.workload)
     if ((isNeededFirst ? definedFirst : defined).has(missing)) continue
     const { field, kind, metadata, workload } = needs[0]!

@@ -1,7 +1,6 @@
 /** The number of nodes that workloads need because their pods cannot share one. The manifests are not yet validated. */
 import { selects } from "#model/objects/label-selector.ts"
 import type { PodSpec } from "#model/objects/pod.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { type Demand, fieldOf, podSpecOf, zonesFor } from "#properties/harness/engine/objects/demand.ts"
 
 const specOf = ({ object }: Demand): PodSpec => podSpecOf(object) as PodSpec
@@ -51,7 +50,10 @@ export const exclusiveWorkloads = (demands: ReadonlyArray<Demand>, zones: number
   const versions = demands.filter((demand) => !demand.isDaemon && demand.replicas > 0 && conflict(demand, demand))
   // Of several versions of a workload, the largest counts.
   const exclusive = [
-    ...groupBy(versions, ({ object: { kind, metadata } }) => `${kind} ${metadata.namespace}/${metadata.name}`).values()
+    ...Map.groupBy(
+      versions,
+      ({ object: { kind, metadata } }) => `${kind} ${metadata.namespace}/${metadata.name}`
+    ).values()
   ].map((same) => same.reduce((a, b) => (b.replicas > a.replicas ? b : a)))
   return exclusive.map((demand) => {
     const pods = exclusive.filter((other) => conflict(demand, other)).reduce((sum, { replicas }) => sum + replicas, 0)

@@ -1,7 +1,6 @@
 /** Makes a report inconclusive where a field that is not modelled can decide a claim. */
 import type { Accepted } from "#model/events/steps.ts"
 import { decidesPods } from "#model/objects/fields/gaps.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { gapText, notModelledId } from "#properties/harness/engine/check/unmodelled-fields.ts"
 import { type Claim, type Reason, type Report, sourceText } from "#properties/harness/engine/report/report.ts"
@@ -44,7 +43,7 @@ const canDecide = (use: FieldUse, claim: Claim, { only = [] }: Report, { propert
 
 /** One use for each field. A pod's fields repeat those of its template, and a StatefulSet's PVCs those of its own. */
 const distinct = (uses: ReadonlyArray<FieldUse>): ReadonlyArray<FieldUse> => {
-  const byCause = groupBy(uses, ({ gap, subject }) => `${subject} ${gap.decides} ${gap.says}`)
+  const byCause = Map.groupBy(uses, ({ gap, subject }) => `${subject} ${gap.decides} ${gap.says}`)
   return [...byCause.values()].map(([first]) => first!)
 }
 

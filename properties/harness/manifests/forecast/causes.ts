@@ -1,7 +1,6 @@
 /** Groups the results of a forecast by their cause, the worst first. The terminal, the page and JSON show these. */
 import { harmText, nodesText } from "#properties/application/forecast/claims.ts"
 import type { Harm, HarmKind } from "#properties/application/forecast/harms.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
 import { timeText } from "#properties/harness/engine/run/script/narration.ts"
 import { isDependency, isViolation, type Result } from "#properties/harness/manifests/forecast/results.ts"
@@ -112,7 +111,7 @@ export const causesOf = (
   const shown = all
     .filter((result) => result.waiver === undefined && !isExplained(result, all))
     .toSorted((a, b) => rankOf(a) - rankOf(b))
-  return [...groupBy(shown, keyOf).values()].map((results): ForecastCause => {
+  return [...Map.groupBy(shown, keyOf).values()].map((results): ForecastCause => {
     const [first] = results as [Result]
     const { claim, disruption, harm } = first
     let label = claim === undefined && !disruption.isUpgrade ? "Fault" : labels[harm.kind]

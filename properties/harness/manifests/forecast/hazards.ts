@@ -3,7 +3,6 @@ import type { StepOf } from "#model/events/steps.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
 import { platformOf } from "#properties/application/forecast/platforms.ts"
 import type { ApplicationState } from "#properties/application/state.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { drainHazards } from "#properties/harness/manifests/forecast/hazards/drains.ts"
 import { evidenceHazards } from "#properties/harness/manifests/forecast/hazards/evidence.ts"
 import { revisionHazards } from "#properties/harness/manifests/forecast/hazards/revisions.ts"
@@ -55,8 +54,10 @@ export const hazardsIn = (
   const hazards = notes.filter((note): note is Hazard => "dependsOn" in note)
   const possibilities = notes.filter((note): note is Possibility => "assumed" in note)
   return {
-    hazards: [...groupBy(hazards, ({ reason, subject }) => `${reason} ${subject}`).values()].map(([first]) => first!),
-    assumptions: [...groupBy(possibilities, ({ assumed }) => assumed)].map(
+    hazards: [...Map.groupBy(hazards, ({ reason, subject }) => `${reason} ${subject}`).values()].map(
+      ([first]) => first!
+    ),
+    assumptions: [...Map.groupBy(possibilities, ({ assumed }) => assumed)].map(
       ([assumed, all]) => `${assumed}: ${namesText([...new Set(all.map(({ subject }) => subject))])}`
     )
   }

@@ -7,7 +7,6 @@ import type { Node } from "#model/objects/node.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
 import { parseLabelSelector } from "#model/objects/selector-text.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
 import { Random } from "#properties/harness/engine/generators/directed/random.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
@@ -113,7 +112,7 @@ const worstNodes = ({ topology }: LoadedSnapshot, nodes: ReadonlyArray<string>):
   const pods = topology.snapshot.objects
     .filter((object) => isKind(object, "Pod"))
     .filter((pod) => isActive(pod) && !belongsToNode(pod) && nodes.includes(pod.spec.nodeName ?? ""))
-  const byOwner = groupBy(pods, ({ metadata }) => metadata.ownerReferences?.[0]?.uid ?? metadata.uid)
+  const byOwner = Map.groupBy(pods, ({ metadata }) => metadata.ownerReferences?.[0]?.uid ?? metadata.uid)
   return worstPlaces(
     [...byOwner.values()].map((own) => own.map(({ spec }) => spec.nodeName!)),
     nodes
@@ -171,7 +170,7 @@ export const disruptionsOf = (loaded: LoadedSnapshot, settings: Settings): Reado
   const onWorstNodes = (isWanted: boolean, make: (node: string) => Disruption): ReadonlyArray<Disruption> =>
     isWanted ? worstNodes(loaded, nodes.map(keyOf)).map(make) : []
 
-  const zones = groupBy(nodes, ({ metadata }) => metadata.labels?.[zoneLabel] ?? "")
+  const zones = Map.groupBy(nodes, ({ metadata }) => metadata.labels?.[zoneLabel] ?? "")
   zones.delete("")
   const ofZones = [...zones].map(([zone, own]) =>
     other(`lost-${zone}`, `the loss of zone ${zone}`, ["zone"], { type: "loseZone", zone }, evictions(own.length))

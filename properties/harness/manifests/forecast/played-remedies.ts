@@ -6,7 +6,6 @@ import { upgradeClaims } from "#properties/application/forecast/claims.ts"
 import type { Harm } from "#properties/application/forecast/harms.ts"
 import { moreNodesFor } from "#properties/application/forecast/remedies.ts"
 import type { Remedy } from "#properties/framework/diagnosis.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { refText } from "#properties/framework/object-ref.ts"
 import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { patchStepOf } from "#properties/harness/manifests/application/verified-remedy.ts"
@@ -46,7 +45,7 @@ class Trials {
   /** Two patches of one object may conflict, so only the first is played. */
   get patches(): ReadonlyArray<StepOf<"patch">> {
     const all = this.#results.flatMap(({ harm }) => patchOf(harm) ?? [])
-    return [...groupBy(all, ({ target }) => refText(target)).values()].map(([first]) => first!)
+    return [...Map.groupBy(all, ({ target }) => refText(target)).values()].map(([first]) => first!)
   }
 
   /** False too if the run did not take place, or did not reach its end. */
@@ -94,7 +93,7 @@ export const playedRemedies = async (
 ): Promise<Remedies> => {
   const remedies = new Map<string, Remedy>()
   const failures = results.filter(({ claim, harm }) => upgradeClaims.includes(claim!) && harm.kind !== "hazard")
-  for (const group of groupBy(failures, ({ disruption }) => disruption.name).values()) {
+  for (const group of Map.groupBy(failures, ({ disruption }) => disruption.name).values()) {
     const trials = new Trials(group, loaded, replay)
     for (const result of group) {
       const remedy = await remedyOf(result.harm, trials, loaded)

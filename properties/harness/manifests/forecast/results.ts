@@ -2,7 +2,6 @@
 import { type ForecastClaim, requirableClaims, upgradeClaims } from "#properties/application/forecast/claims.ts"
 import { type Harm, harmKinds } from "#properties/application/forecast/harms.ts"
 import type { Remedy } from "#properties/framework/diagnosis.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { refOfText } from "#properties/framework/object-ref.ts"
 import { changedId } from "#properties/harness/engine/run/script/left-alone.ts"
 import type { Disruption } from "#properties/harness/manifests/forecast/plan.ts"
@@ -95,7 +94,7 @@ const ofRuns = (
         return claim !== undefined || !isImplied(harm, harms)
       })
   )
-  return [...groupBy(seen, ({ harm }) => `${harm.kind} ${harm.subject}`).values()].map((group): Result => {
+  return [...Map.groupBy(seen, ({ harm }) => `${harm.kind} ${harm.subject}`).values()].map((group): Result => {
     const certain = group.find(({ harm }) => harm.dependsOn === undefined)
     return { ...(certain ?? group[0]!), runs: [group.length, runs.length] }
   })
@@ -121,7 +120,7 @@ export const resultsOf = (
   requirements: Requirements
 ): ReadonlyArray<Result> => {
   const undecided = undecidedSubjects(loaded, ran)
-  const all = [...groupBy(ran, ({ disruption }) => disruption.title).values()]
+  const all = [...Map.groupBy(ran, ({ disruption }) => disruption.title).values()]
     .flatMap((runs) => ofRuns(loaded, runs, requirements))
     .filter(({ harm }) => !undecided.has(harm.subject) && !undecided.has(harm.workload))
   const played = all.filter(({ disruption }) => !disruption.isAlternative)

@@ -3,7 +3,6 @@ import { isDeepStrictEqual } from "node:util"
 import type { ScriptObject } from "#model/events/steps.ts"
 import { isDefinition, locate } from "#model/kinds/catalogue.ts"
 import { isRecord } from "#model/objects/record.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Prepared } from "#properties/harness/manifests/application/prepare.ts"
 import { standInDefinition } from "#properties/harness/manifests/application/stand-in-definitions.ts"
 import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
@@ -32,7 +31,7 @@ export const adaptationsOf = (
   manifests: ReadonlyArray<Manifest>
 ): Adaptations => {
   const isReleased = (subject: string): boolean => sources.get(subject)?.chart !== undefined
-  const rendered = groupBy(manifests, ({ object }) => `${object.kind} ${object.metadata.name}`)
+  const rendered = Map.groupBy(manifests, ({ object }) => `${object.kind} ${object.metadata.name}`)
   const overlays: Record<string, object> = {}
   const companions: Record<string, Objects> = {}
   const subjects = new Set([...sources.keys()].filter(isReleased))
@@ -56,8 +55,10 @@ export const adaptationsOf = (
 export const assumedDefinitions = (used: Objects, defined: Objects): Objects => {
   const definitions = [...used, ...defined].filter(isDefinition)
   const unknown = used.filter(({ apiVersion, kind }) => locate(apiVersion, kind, definitions) === undefined)
-  return [...groupBy(unknown, ({ apiVersion, kind }) => `${apiVersion.split("/")[0]} ${kind}`).values()].map((all) => {
-    const versions = new Set(all.map(({ apiVersion }) => apiVersion.split("/")[1]!))
-    return standInDefinition(all[0]!.apiVersion.split("/")[0]!, all[0]!.kind, [...versions])
-  })
+  return [...Map.groupBy(unknown, ({ apiVersion, kind }) => `${apiVersion.split("/")[0]} ${kind}`).values()].map(
+    (all) => {
+      const versions = new Set(all.map(({ apiVersion }) => apiVersion.split("/")[1]!))
+      return standInDefinition(all[0]!.apiVersion.split("/")[0]!, all[0]!.kind, [...versions])
+    }
+  )
 }

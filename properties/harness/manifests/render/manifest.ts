@@ -4,7 +4,6 @@ import { badInputAt, childOf, type Located, type Path } from "#properties/harnes
 import { asApplied, isRecreatedFrom, type ManifestObject } from "#properties/harness/engine/objects/exported.ts"
 import { isHook } from "#properties/harness/engine/objects/tools.ts"
 import { withoutSops } from "#properties/harness/manifests/render/sops.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
 
 /** MaxGeneratedNameLength. */
@@ -136,7 +135,7 @@ export const droppedFrom = (manifests: ReadonlyArray<Manifest>): ReadonlyArray<s
   const objects = manifests.map(({ object }) => object).filter((object) => !describesNode(object))
   const exported = objects.filter((object) => asApplied(object) !== object)
   if (exported.length === 0) return []
-  const dropped = [...groupBy(exported.filter(isRecreatedFrom(objects)), ({ kind }) => kind)]
+  const dropped = [...Map.groupBy(exported.filter(isRecreatedFrom(objects)), ({ kind }) => kind)]
   const lost = ["each object's status", ...dropped.map(([kind, { length }]) => plural(length, kind))].join(", ")
   const hasPods = exported.some(({ kind }) => kind === "Pod")
   return [

@@ -7,7 +7,6 @@ import { compileCel } from "#properties/framework/expectations/cel.ts"
 import { readsOf } from "#properties/framework/expectations/read-values.ts"
 import { isSelected } from "#properties/framework/expectations/selection.ts"
 import { sourceOf } from "#properties/framework/expectations/step-conditions.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { isChange } from "#properties/framework/history.ts"
 import type { Broken, ObjectRead } from "#properties/harness/engine/check/violation.ts"
 import { shellWord } from "#properties/harness/engine/shell-word.ts"
@@ -68,7 +67,7 @@ export const fieldCommands = (
     const { namespace } = object.metadata
     return `k get ${shellWord(resource)}${namespace === undefined ? "" : ` -n ${setting.namespace(namespace)}`}`
   }
-  return [...groupBy(reads, getOf)].map(([get, group]) => {
+  return [...Map.groupBy(reads, getOf)].map(([get, group]) => {
     const { resource } = stored.get(group[0]!.uid)!
     const all = [...new Set(group.flatMap(({ paths }) => paths.map(columnOf)))]
     const hasDeeper = (column: string): boolean => all.some((other) => /^[.[]/.test(other.split(column)[1] ?? ""))

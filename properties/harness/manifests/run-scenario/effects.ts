@@ -1,6 +1,5 @@
 /** Decides what it means for a scenario's verdict that a step did not happen, or had no effect. */
 import { isAccepted } from "#properties/application/accepted.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
 import { type Report, type SourceLine, sourceText } from "#properties/harness/engine/report/report.ts"
 import { forcedId } from "#properties/harness/engine/run/script/conflicts.ts"
@@ -51,13 +50,13 @@ export const effectsOf = (outcomes: ReadonlyArray<Outcome>, scenario: Scenario):
     else warnings.push({ id: "step.no-effect", message, source: sourceOf(number) })
   }
   const lost = outcomes.flatMap((outcome) => lostEffects(aimed, outcome))
-  for (const [number, ofRuns] of groupBy(lost, (effect) => effect.number)) {
+  for (const [number, ofRuns] of Map.groupBy(lost, (effect) => effect.number)) {
     const { isDemanded, message } = ofRuns.at(-1)!
     note(number, message, isDemanded)
   }
   // A run that has ended early could not wait for its faults.
   const whole = outcomes.filter(({ isStopped, violations }) => !isStopped && violations.length === 0)
-  for (const [number, ofRuns] of groupBy(missedIn(whole, "fault"), (step) => step.number)) {
+  for (const [number, ofRuns] of Map.groupBy(missedIn(whole, "fault"), (step) => step.number)) {
     const { message } = ofRuns[0]!
     if (ofRuns.length === whole.length) note(number, message, true)
     else note(number, `in ${ofRuns.length} of ${plural(whole.length, "run")}, ${message}`, false)

@@ -32,9 +32,7 @@ export const runScenario = async (flags: ScenarioFlags, context: ModeContext): P
   const { isVerbose, out, progress } = context
   if (flags.selfCheck && !flags.onKubernetes) throw new BadInput({ message: "--self-check needs --on-kubernetes" })
   const document = scenarioDocument(flags.file!)
-  const stated = isRecord(document.value)
-    ? { ...document, value: { ...document.value, ...fieldsIn(flags) } }
-    : document
+  const stated = isRecord(document.value) ? { ...document, value: { ...document.value, ...fieldsIn(flags) } } : document
   const loaded = await loadScenario(stated, dirname(flags.file!), flags)
   const added = flags.only.length === 0 && loaded.filter.only !== undefined ? flags.properties : undefined
   const written = withAddedClaims(loaded, (await loadChoice({ properties: added })).properties)

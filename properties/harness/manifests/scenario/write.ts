@@ -13,7 +13,6 @@ import {
   type StepOf,
   type Target
 } from "#model/events/steps.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { isBelow } from "#properties/harness/engine/files/paths.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
 import { withPreexisting } from "#properties/harness/manifests/application/deployed.ts"
@@ -301,7 +300,7 @@ export interface ControllerCounterexample
 
 /** A file, chart or kustomization is named if all its objects are kept. Otherwise the kept ones are written out. */
 const keptManifests = (file: string, { isKept, manifests, source }: ControllerCounterexample): ReadonlyArray<unknown> =>
-  [...groupBy(manifests, originOf)].flatMap(([path, own]): ReadonlyArray<unknown> => {
+  [...Map.groupBy(manifests, originOf)].flatMap(([path, own]): ReadonlyArray<unknown> => {
     const isWhole = own.every(isKept) && path !== source && existsSync(path) && !isStream(path)
     return isWhole ? [pathFrom(file, path)] : own.filter(isKept).map(({ object }) => object)
   })

@@ -12,7 +12,6 @@ import { requestsOf } from "#model/objects/requests.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { allocatableOf } from "#model/scheduler/fit.ts"
 import { requiredTerms, usesHostPorts } from "#model/scheduler/inter-pod-constraints.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { sumOf } from "#properties/harness/engine/counts.ts"
 
 /** The fields in which the workload's filters name a node or a label. */
@@ -61,7 +60,7 @@ export const coarseNodes = (
     const labels = Object.entries(node.metadata.labels ?? {}).filter(([key]) => isRead(key))
     return patched(node, { metadata: { labels: Object.fromEntries(labels) } })
   })
-  const classes = groupBy(relabelled, ({ metadata: { labels, name }, spec, status }) =>
+  const classes = Map.groupBy(relabelled, ({ metadata: { labels, name }, spec, status }) =>
     isRead(name) || workloads.some(needsDistinctNodes) ? name : JSON.stringify([labels, spec, status])
   )
   const likelyPods = 2 * sumOf(workloads, (workload) => desiredCountOn(given, workload))

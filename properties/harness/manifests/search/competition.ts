@@ -16,7 +16,6 @@ import { requestsOf } from "#model/objects/requests.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { allocatableOf, fits, isAllowedOn } from "#model/scheduler/fit.ts"
 import { collide, domainOf, requiredTerms, termSelects } from "#model/scheduler/inter-pod-constraints.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { sumOf } from "#properties/harness/engine/counts.ts"
 import type { Tenant } from "#properties/harness/manifests/search/tenants.ts"
 
@@ -149,7 +148,9 @@ export const competitorsIn = (setting: Setting, lost: number): ReadonlyArray<Ten
   const weights = new Map<Tenant, number>()
   for (const tenant of setting.own.filter(({ count }) => count > 0)) {
     const keys = cellKeysOf(tenant, setting)
-    const cells = groupBy(usableBy(tenant, setting), (node) => JSON.stringify(keys.map((key) => domainOf(node, key))))
+    const cells = Map.groupBy(usableBy(tenant, setting), (node) =>
+      JSON.stringify(keys.map((key) => domainOf(node, key)))
+    )
     for (const cell of cells.values()) {
       if (alwaysHasRoom(cell, tenant, setting, lost)) continue
       for (const node of cell) {

@@ -2,7 +2,7 @@
  * Compares the searches that `model-check -f` plans with those of all workloads together, on generated manifests.
  * PLIMSOLL_CASES and PLIMSOLL_SEED choose the manifests. Each test's annotation has both verdicts.
  */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { withSymmetry } from "#model/composition/scope.ts"
 import { runBlocking } from "#properties/harness/engine/processes/slices.ts"
@@ -14,6 +14,7 @@ import { scoreMarginOf, withScoreMargin } from "#properties/harness/manifests/se
 import { workloadsIn } from "#properties/harness/manifests/search/searched-objects.ts"
 import { workload } from "#properties/testing/applications.ts"
 import { controllers } from "#properties/testing/searched-workloads.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const cpus = fc.constantFrom("100m", "500m", "1", "1500m", "2", "3")
 const tenant = fc.record({
@@ -95,7 +96,7 @@ const verdictsOf = async (input) => {
 }
 
 const seed = Number(process.env.PLIMSOLL_SEED ?? 1)
-const sample = fc.sample(fc.noBias(inputs), { seed, numRuns: Number(process.env.PLIMSOLL_CASES ?? 4) })
+const sample = drawValues(fc.noBias(inputs), { seed, numRuns: Number(process.env.PLIMSOLL_CASES ?? 4) })
 
 it.for(sample)("generated manifest %#", { timeout: 300_000 }, async (input, { annotate }) => {
   const [planned, together] = (await verdictsOf(input)) ?? ["not installable", "not installable"]

@@ -11,6 +11,7 @@ import { searchCoarseFirst } from "#properties/harness/manifests/search/coarse-f
 import { coarseScopeOf } from "#properties/harness/manifests/search/coarse.ts"
 import { nodeLossOf, rolloutOf, scalingOf, upgradeOf } from "#properties/harness/manifests/search/scopes.ts"
 import { controllers, placements } from "#properties/testing/searched-workloads.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const demands = { requirements: [{ name: "available", under: "node" }], expected: [], kinds: [], objects: [] }
 const selectors = {
@@ -31,7 +32,7 @@ const common = {
 }
 
 const sampleOf = (fields, cases) =>
-  fc.sample(fc.noBias(fc.record({ ...common, ...fields })), {
+  drawValues(fc.noBias(fc.record({ ...common, ...fields })), {
     seed: Number(process.env.PLIMSOLL_SEED ?? 1),
     numRuns: Number(process.env.PLIMSOLL_CASES ?? cases)
   })

@@ -1,7 +1,6 @@
 /** What the searches of a user's workloads have found, as the parts of a report. */
 import { abstractions as ofEveryScope } from "#model/composition/scope.ts"
 import type { Warning } from "#model/events/steps.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { plural } from "#properties/harness/engine/counts.ts"
 import type { RuleResult } from "#properties/harness/engine/search/composition.ts"
 import type { Searched, WorkloadSearches } from "#properties/harness/manifests/search.ts"
@@ -53,7 +52,7 @@ export const confirmedIn = (searches: WorkloadSearches): ReadonlyArray<Found> =>
   const confirmed = foundIn(searches).filter(
     ({ replay, verdict }) => replay.violation !== undefined && verdict.property.isWarning !== true
   )
-  const alike = groupBy(confirmed, ({ replay, searched }) => `${searched.subject} ${replay.violation!.broken.id}`)
+  const alike = Map.groupBy(confirmed, ({ replay, searched }) => `${searched.subject} ${replay.violation!.broken.id}`)
   return Array.from(alike.values(), ([first]) => first!)
 }
 

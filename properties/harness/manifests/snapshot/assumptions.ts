@@ -17,7 +17,6 @@ import { type ForecastClaim, nodesText as namesText, upgradeClaims } from "#prop
 import type { Harm } from "#properties/application/forecast/harms.ts"
 import { platformOf, shownSurgeOf } from "#properties/application/forecast/platforms.ts"
 import type { Dependency } from "#properties/application/forecast/workloads.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import type { ClusterState, Found } from "#properties/harness/manifests/snapshot/read.ts"
 import type { SnapshotRelease } from "#properties/harness/manifests/snapshot/release.ts"
@@ -76,7 +75,7 @@ export const releaseAssumptions = (
   unknown: ReadonlyArray<UnknownField>
 ): { readonly gaps: ReadonlyArray<Gap>; readonly notes: ReadonlyArray<string> } => {
   const { doubt, followed: simulated, isStated: isGivenByFlag, named: requested } = release
-  const byName = groupBy(unknown, ({ field }) => field.split(".").at(-1)!)
+  const byName = Map.groupBy(unknown, ({ field }) => field.split(".").at(-1)!)
   const dropped = [...byName.values()].map((uses) => {
     const subjects = namesText([...new Set(uses.map(({ subject }) => subject))])
     return `Kubernetes ${simulated} lacks the field ${uses[0]!.field} of ${subjects}`

@@ -9,6 +9,7 @@ import { budget, deployment, exported, node, podSpec } from "#properties/harness
 import { readClusterState } from "#properties/harness/manifests/snapshot/read.ts"
 import { casesOf, copyOfCases, inDirectory } from "#properties/testing/cases.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 describe.each(["bundles", "files", "sources"])("the cases of %s", (table) => {
   let directory
@@ -88,7 +89,7 @@ it.each([
   { name: "holds is never violated", limit: { maxUnavailable: 1 }, whole: 0, allowed: [0, 5, 64] }
 ])("a snapshot whose upgrade $name, however its files are cut, joined and split", async ({ allowed, limit, whole }) => {
   const numRuns = Number(process.env["PLIMSOLL_CASES"] ?? 12)
-  for (const layout of fc.sample(layouts, { seed: 1, numRuns })) {
+  for (const layout of drawValues(layouts, { seed: 1, numRuns })) {
     const directory = written(filesOf(clusterWith(limit), layout))
     const { status, stderr, stdout } = await check(directory, "--covers", "all-namespaces", "--surge", "1")
     const isWhole = layout.cut === null && layout.kinds.every(({ isSplit }) => isSplit > 0)

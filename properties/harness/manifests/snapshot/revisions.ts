@@ -10,7 +10,6 @@ import { type ApiObject, isKind, type Objects } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod, PodTemplate } from "#model/objects/pod.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { uidFor } from "#properties/harness/manifests/snapshot/stored.ts"
 
 type Deployment = Objects["deployments"]
@@ -80,7 +79,7 @@ const replicaSetsOf = (
   const hasCurrent = sets.some((set) => equal(set.spec.template, withHash(spec.template, hashOf(set))))
   const isComplete = isObserved(deployment) && status.updatedReplicas === status.replicas
   const newestFirst = own.toSorted((a, b) => b.metadata.creationTimestamp.localeCompare(a.metadata.creationTimestamp))
-  const groups = [...groupBy(newestFirst, (pod) => controllerOf(pod)!.uid).values()]
+  const groups = [...Map.groupBy(newestFirst, (pod) => controllerOf(pod)!.uid).values()]
   const current = hasCurrent
     ? undefined
     : (groups.find(([pod]) => hasImagesOf(spec.template, pod!)) ?? (isComplete ? groups[0] : undefined))
@@ -121,7 +120,7 @@ const ofStatefulSet = (
   const { metadata, spec, status } = set
   const update = isObserved(set) ? (status.updateRevision ?? hashIn(pods[0]) ?? `${metadata.name}-0`) : undefined
   const isOld = (pod: Pod): boolean => status.updateRevision !== undefined && (hashIn(pod) ?? update) !== update
-  const old = [...groupBy(pods.filter(isOld), (pod) => hashIn(pod)!)].map(([name, [pod]], index) => {
+  const old = [...Map.groupBy(pods.filter(isOld), (pod) => hashIn(pod)!)].map(([name, [pod]], index) => {
     const stored = given.find((revision) => revision.metadata.name === name)
     return revisionOf(set, name, name, (stored && templateIn(stored)) ?? templateLike(pod!, spec.template), index + 1)
   })
@@ -147,7 +146,7 @@ const ofDaemonSet = (set: Objects["daemonsets"], pods: ReadonlyArray<Pod>): Read
 
 export const withRevisions = (objects: ReadonlyArray<ApiObject>): ReadonlyArray<ApiObject> => {
   const uids = new Set(objects.map(({ metadata }) => metadata.uid))
-  const dependents = groupBy(objects, (object) => controllerOf(object)?.uid ?? "")
+  const dependents = Map.groupBy(objects, (object) => controllerOf(object)?.uid ?? "")
   const orphans = objects
     .filter((object) => isKind(object, "Pod"))
     .filter((pod) => controllerOf(pod)?.kind === "ReplicaSet" && !uids.has(controllerOf(pod)!.uid))

@@ -3,7 +3,6 @@
  * follow, or else all pods would have one owner.
  */
 import { type ApiObject, isKind } from "#model/kinds.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { uidFor } from "#properties/harness/manifests/snapshot/stored.ts"
 
 interface Reference {
@@ -27,7 +26,7 @@ export const withResolvedReferences = (objects: ReadonlyArray<ApiObject>): Reado
   const references = objects.flatMap((object) =>
     [referenceTo(object), object.metadata.ownerReferences ?? [], claimOf(object) ?? []].flat()
   )
-  const byUid = groupBy(references, ({ uid }) => uid ?? "")
+  const byUid = Map.groupBy(references, ({ uid }) => uid ?? "")
   byUid.delete("")
   const isShared = (all: ReadonlyArray<Reference>): boolean =>
     all.some(({ kind, name }) => kind !== all[0]!.kind || name !== all[0]!.name)

@@ -4,7 +4,6 @@ import { join } from "node:path"
 import { isDeepStrictEqual } from "node:util"
 import { globSync } from "tinyglobby"
 import { isRecord } from "#model/objects/record.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { commentedExamples, type Example } from "#properties/harness/manifests/values/commented-examples.ts"
 import { derivedValues } from "#properties/harness/manifests/values/derived-values.ts"
 import {
@@ -172,12 +171,12 @@ export const chartKeys = (chart: string, files: ReadonlyArray<string>): ChartKey
   const useful = settings
     .filter((one) => isOwn(one.path) && schema.admits(one))
     .filter(({ path, value }) => !isDeepStrictEqual(value, valueAt(defaults, path)))
-  const keys = [...groupBy(useful, ({ path }) => keyText(path)).values()].map((all): Key => {
+  const keys = [...Map.groupBy(useful, ({ path }) => keyText(path)).values()].map((all): Key => {
     const { path } = all[0]!
     const trusted = all.toSorted((a, b) => trustOrder.indexOf(a.trust) - trustOrder.indexOf(b.trust))
     return {
       path,
-      candidates: [...groupBy(trusted, ({ value }) => JSON.stringify(value)).values()].map(([first]) => first!),
+      candidates: [...Map.groupBy(trusted, ({ value }) => JSON.stringify(value)).values()].map(([first]) => first!),
       isDeclared: valueAt(own, path) !== undefined,
       isRead: isRead(path)
     }

@@ -1,6 +1,5 @@
 /** Generates combinations of values. Each setting comes with those under which a template uses it. */
 import * as fc from "fast-check"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { ChartKeys, Key } from "#properties/harness/manifests/values/chart-keys.ts"
 import {
   type Combination,
@@ -24,7 +23,7 @@ const densities = [10, 25, 50]
 const turningOffShare = 0.2
 
 const distinct = (all: ReadonlyArray<Combination>): ReadonlyArray<Combination> =>
-  [...groupBy(all, flagsText).values()].map(([first]) => first!)
+  [...Map.groupBy(all, flagsText).values()].map(([first]) => first!)
 
 const isSet = (value: unknown): boolean => !isEmpty(value) && value !== false && value !== 0
 

@@ -1,6 +1,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { parseTemplate, TemplateUses, type Use } from "#properties/harness/manifests/values/template-uses.ts"
+import { runDetails } from "#properties/testing/run-details.ts"
 
 const usesIn = (text: string): ReadonlyArray<Use> => {
   const { body, definitions } = parseTemplate(text, "a.yaml")
@@ -26,10 +27,10 @@ it.each([
   expect(written(text)).toEqual(expected)
 })
 
-it("any text gives uses on its own lines", () => {
+it("any text gives uses on its own lines", async () => {
   const pieces = '{{ }} {{- if else end range with define "t" include dict ( ) | := $a . .Values.a " ` /* \n'.split(" ")
   const texts = fc.array(fc.constantFrom(...pieces), { size: "large" }).map((some) => some.join(" "))
   const hasLines = (text: string): boolean =>
     usesIn(text).every(({ statement }) => statement.line <= text.split("\n").length)
-  expect(fc.check(fc.property(texts, hasLines), { seed: 1, numRuns: 1_000 }).counterexample).toBeNull()
+  expect((await runDetails(fc.property(texts, hasLines), { seed: 1, numRuns: 1_000 })).counterexample).toBeNull()
 })

@@ -1,7 +1,6 @@
 /** What a chart's templates say about its values. It steers the generation, and decides no violation. */
 import { join } from "node:path"
 import { globSync } from "tinyglobby"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { type KeyPath, keyText } from "#properties/harness/manifests/values/setting.ts"
 import { anyItem, type Condition } from "#properties/harness/manifests/values/template-expressions.ts"
 import {
@@ -38,7 +37,7 @@ export const reads = ({ consumer, path: pattern }: Use, path: KeyPath): boolean 
 const distinct = (uses: ReadonlyArray<Use>): ReadonlyArray<Use> => {
   const identityOf = ({ consumer, literal, path, statement }: Use): string =>
     `${statement.file}:${statement.line} ${consumer} ${literal} ${path.join(".")}`
-  return [...groupBy(uses, identityOf).values()].map((same) =>
+  return [...Map.groupBy(uses, identityOf).values()].map((same) =>
     same.reduce((best, use) => (use.conditions.length < best.conditions.length ? use : best))
   )
 }

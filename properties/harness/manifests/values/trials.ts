@@ -1,10 +1,11 @@
 /** The order in which combinations are tried. One seed gives one order. */
-import * as fc from "fast-check"
+import type * as fc from "fast-check"
 import type { ChartKeys, Key } from "#properties/harness/manifests/values/chart-keys.ts"
 import type { Combinations } from "#properties/harness/manifests/values/combinations.ts"
 import type { Conflicts } from "#properties/harness/manifests/values/conflicts.ts"
 import { type Combination, distinctSettings } from "#properties/harness/manifests/values/setting.ts"
 import type { Template } from "#properties/harness/manifests/values/templates.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 export interface Trial {
   readonly combination: Combination
@@ -35,7 +36,7 @@ const sample = (
   index: number,
   { conflicts, seed }: TrialSources
 ): Combination => {
-  const [combination] = fc.sample(arbitrary, { seed: (seed + 1_000_003 * index) % 0x7fff_ffff, numRuns: 1 })
+  const [combination] = drawValues(arbitrary, { seed: (seed + 1_000_003 * index) % 0x7fff_ffff, numRuns: 1 })
   return conflicts.avoided(combination!, index)
 }
 

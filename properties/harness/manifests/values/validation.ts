@@ -5,7 +5,6 @@ import { errorFromStatus } from "#impl/client/errors.ts"
 import type { Request } from "#impl/ports/api.ts"
 import { isDefinition, locate } from "#model/kinds/catalogue.ts"
 import type { Status } from "#model/objects/status.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { formatWarnings } from "#properties/harness/manifests/application/format-errors.ts"
 import { builtInNamesake, checkUnknownKind } from "#properties/harness/manifests/application/kinds.ts"
 import { unlessMalformed, valuesAt } from "#properties/harness/manifests/application/objects.ts"
@@ -128,7 +127,7 @@ const repeatedKeys = ({ manifests: [manifest], text }: Part): ReadonlyArray<Prob
 
 const repeatedObjects = (manifests: ReadonlyArray<Manifest>): ReadonlyArray<Problem> => {
   const ordinary = manifests.filter(({ object }) => !isHook(object) && !isDefinition(object))
-  return [...groupBy(ordinary, ({ object }) => `${object.apiVersion} ${subjectOf(object)}`).values()].flatMap(
+  return [...Map.groupBy(ordinary, ({ object }) => `${object.apiVersion} ${subjectOf(object)}`).values()].flatMap(
     ([first, second]) => {
       if (second === undefined || second.object.metadata.name.includes(generatedWord)) return []
       const message = `${subjectOf(second.object)} is rendered twice, also by ${first!.file}`

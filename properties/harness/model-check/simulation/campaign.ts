@@ -1,5 +1,4 @@
 /** Runs a scope under random changes and faults, and shrinks the first run that violates a property. */
-import * as fc from "fast-check"
 import type { RuleScope } from "#model/composition/scope.ts"
 import type { Sliced } from "#properties/harness/engine/processes/slices.ts"
 import type { Problem } from "#properties/harness/model-check/simulation/monitor.ts"
@@ -7,6 +6,7 @@ import { Needs } from "#properties/harness/model-check/simulation/needs.ts"
 import { type FaultKind, type Plan, plansOf, simplerPlans } from "#properties/harness/model-check/simulation/plans.ts"
 import { RandomScript } from "#properties/harness/model-check/simulation/random-script.ts"
 import { simulate, type Simulation } from "#properties/harness/model-check/simulation/simulation.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 export interface CampaignOptions {
   readonly seed: number
@@ -69,7 +69,7 @@ export class Campaign {
     const plans = plansOf(this.#scope, faultKinds)
     while (!isOver(this.runs) && this.failure === undefined && this.stopped === undefined) {
       onProgress(this.runs, false)
-      const [plan] = fc.sample(plans, { seed, numRuns: 1, path: `${this.runs}` })
+      const [plan] = drawValues(plans, { seed, numRuns: 1, skip: this.runs })
       const played = yield* this.#play(plan!)
       if (signal.aborted) return
       this.runs++

@@ -17,7 +17,6 @@ import type { OpenObject } from "#model/kinds/catalogue.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive } from "#model/pod/phase.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { kindOf, resourceOf } from "#properties/harness/engine/search/composition/reads.ts"
 import { observedFrom } from "#properties/harness/model-check/simulation/committed.ts"
 import { apiResourceOf, asDesigned, isOfScope } from "#properties/harness/model-check/simulation/objects.ts"
@@ -315,6 +314,6 @@ const outcomeOf = (step: ChartStep, response: Response): ChartOutcome | undefine
 }
 
 export const processesOf = (scope: RuleScope, host: Host): ReadonlyArray<DesignProcess> => {
-  const byProcess = groupBy(hostedMoversOf(scope), ({ process }) => controllerNameOf(process!))
+  const byProcess = Map.groupBy(hostedMoversOf(scope), ({ process }) => controllerNameOf(process!))
   return Array.from(byProcess, ([name, movers]) => new DesignProcess(name, movers, host))
 }

@@ -3,7 +3,7 @@
  * and the objects. PLIMSOLL_CASES and PLIMSOLL_SEED choose the requests.
  */
 import { Effect } from "effect"
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { assign, createMachine, emit } from "xstate"
 import { controller, customResource, objectWith, podWith } from "#model/composition/design.ts"
@@ -14,6 +14,7 @@ import { modelOf } from "#properties/harness/engine/search/composition.ts"
 import { Needs } from "#properties/harness/model-check/simulation/needs.ts"
 import { simulate } from "#properties/harness/model-check/simulation/simulation.ts"
 import { request } from "#properties/harness/model-check/simulation/user.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 const items = customResource("Item.example.com")
 const drivers = customResource("Driver.example.com")
@@ -158,7 +159,7 @@ const simulatedAnswers = ({ object }, operations) => {
 it("the search's store answers as the simulated API server does", () => {
   const seed = Number(process.env.PLIMSOLL_SEED ?? 1)
   const seen = new Set()
-  for (const input of fc.sample(fc.noBias(inputs), { seed, numRuns: Number(process.env.PLIMSOLL_CASES ?? 60) })) {
+  for (const input of drawValues(fc.noBias(inputs), { seed, numRuns: Number(process.env.PLIMSOLL_CASES ?? 60) })) {
     // Until the PDB has a status, each eviction would take the client's whole timeout.
     const operations = [{ verb: "get" }, { verb: "allow", value: 0 }, ...input.operations]
     const answers = searchAnswers(samples[input.sample], operations)

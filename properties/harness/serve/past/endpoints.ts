@@ -3,7 +3,6 @@
  * Deviates: Each slice gives one subset, and subsets with the same ports are not merged.
  */
 import { type ApiObject, keyOf, type Objects } from "#model/kinds.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 
 type Slice = Objects["endpointslices"]
 
@@ -25,7 +24,7 @@ export const derivedEndpoints = (
   services: Iterable<ApiObject>,
   slices: Iterable<ApiObject>
 ): ReadonlyMap<string, ApiObject> => {
-  const byService = groupBy([...slices] as ReadonlyArray<Slice>, serviceKeyOf)
+  const byService = Map.groupBy([...slices] as ReadonlyArray<Slice>, serviceKeyOf)
   const endpoints = new Map<string, ApiObject>()
   for (const service of services as Iterable<Objects["services"]>) {
     const own = byService.get(keyOf(service))

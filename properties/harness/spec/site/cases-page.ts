@@ -1,5 +1,4 @@
 /** The page of a suite: each case with its objects and its outcome, under the first step that it cites. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { CaseSpec } from "#properties/harness/spec/shape.ts"
 import { framed, permalink } from "#properties/harness/spec/site/frame.ts"
 import { dataFiles, type Links } from "#properties/harness/spec/site/links.ts"
@@ -19,7 +18,7 @@ export const casesPage = (links: Links, component: string, cases: ReadonlyArray<
     These are the cases of ${links.component(component)}, also ${links.file(dataFiles.suite(component), "as JSON")}.
     Each case has a namespace with the name of its id. Open a request to see its object.
   </p>`
-  const byStep = groupBy(cases, ({ group, steps }) => steps[0] ?? group)
+  const byStep = Map.groupBy(cases, ({ group, steps }) => steps[0] ?? group)
   const sections = Array.from(byStep, ([step, own]) => ({
     id: `step-${step}`,
     title: `${step} (${own.length})`,

@@ -16,7 +16,6 @@ import {
   table
 } from "#properties/harness/spec/site/markup.ts"
 import type { ChartDrawing, DrawnState, DrawnTransition } from "#traces/page-data/chart.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 
 type StateSpec = DecisionSpec["states"][number]
 
@@ -151,7 +150,7 @@ const checkRows = (links: Links, { rules, work }: DecisionSpec): ReadonlyArray<M
     properties.map((property) => ({ name, property }))
   )
   return Array.from(
-    groupBy(checks, ({ property }) => property),
+    Map.groupBy(checks, ({ property }) => property),
     ([property, own]) => {
       const names = [...new Set(own.map(({ name }) => name))].map((name) => html`<code>${name}</code>`)
       return html`<tr>

@@ -1,6 +1,5 @@
 /** The page with the table of fields. */
 import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { FieldRowSpec, GapSpec } from "#properties/harness/spec/fields.ts"
 import { framed, type Section } from "#properties/harness/spec/site/frame.ts"
 import { type Links, pageOf } from "#properties/harness/spec/site/links.ts"
@@ -32,7 +31,7 @@ const otherKinds = (): Section => {
 }
 
 export const fieldsPageHtml = (links: Links): string => {
-  const sections = [...groupBy(links.catalogue.specification.fields, ({ type }) => type)].map(([type, fields]) => {
+  const sections = [...Map.groupBy(links.catalogue.specification.fields, ({ type }) => type)].map(([type, fields]) => {
     const rows = fields.map((field) => rowHtml(links, field))
     return { id: type, title: type, body: table("fields", ["Field", "In Plimsoll"], rows) }
   })

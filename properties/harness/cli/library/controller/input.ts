@@ -142,8 +142,8 @@ class Runs extends fc.Arbitrary<RunInput> {
     return false
   }
 
-  override shrink(): fc.Stream<fc.Value<RunInput>> {
-    return fc.Stream.nil()
+  override shrink(): IteratorObject<fc.Value<RunInput>> {
+    return Iterator.from([])
   }
 }
 

@@ -3,7 +3,6 @@
  * shows a problem or a pause. Each of these only prevents a finding.
  */
 import type { ScriptObject } from "#model/events/steps.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { leavesOf } from "#properties/harness/controller/trials/intent.ts"
 import type { Entry, State } from "#properties/harness/controller/trials/state.ts"
 
@@ -102,9 +101,9 @@ export const hasUnreadyPod = (state: State): boolean =>
  * an object from a pool if one is ready, and create one otherwise.
  */
 export const pooledFamilies = (first: State, second: State): ReadonlySet<string> => {
-  const others = groupBy(second, ({ family }) => family)
+  const others = Map.groupBy(second, ({ family }) => family)
   const generatedIn = (state: State): number => state.filter(({ key }) => key.endsWith("*")).length
-  const pooled = [...groupBy(first, ({ family }) => family)].filter(([family, own]) => {
+  const pooled = [...Map.groupBy(first, ({ family }) => family)].filter(([family, own]) => {
     const other = others.get(family) ?? []
     return own.length === other.length && generatedIn(own) !== generatedIn(other)
   })

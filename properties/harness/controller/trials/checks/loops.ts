@@ -2,7 +2,6 @@
  * Finds a loop that feeds itself, at any pace. Work on a timer goes on when the controller does not see its own writes,
  * and such a loop stops.
  */
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Violation } from "#properties/harness/controller/trials/reference.ts"
 import { namedRequest } from "#properties/harness/controller/trials/request-name.ts"
 import type { Stage } from "#properties/harness/controller/trials/stage.ts"
@@ -18,7 +17,7 @@ const interval_min_ms = 1_000
 
 /** The requests that the controller has repeated in this step, and still repeats. */
 export const ongoingSeries = ({ clock, observer }: Stage): ReadonlyArray<Series> =>
-  [...groupBy(observer.timedWrites, ({ request }) => request)].flatMap(([request, writes]) => {
+  [...Map.groupBy(observer.timedWrites, ({ request }) => request)].flatMap(([request, writes]) => {
     const last = writes.slice(-writes_min).map(({ at_ms }) => at_ms)
     const interval_ms = Math.max(interval_min_ms, ...last.slice(1).map((at_ms, index) => at_ms - last[index]!))
     const goesOn = last.length === writes_min && clock.now_ms() - last.at(-1)! <= 1.5 * interval_ms

@@ -1,6 +1,5 @@
 /** What the checks of one step without faults look at. */
 import type { Step } from "#model/events/steps.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { hasFinished, isPaused, reportsProblem } from "#properties/harness/controller/trials/checks/conventions.ts"
 import { contentOf, type Intent, leavesOf } from "#properties/harness/controller/trials/intent.ts"
 import { type Entry, outsideKind, type State } from "#properties/harness/controller/trials/state.ts"
@@ -48,7 +47,7 @@ export interface Group {
 
 export const groupsOf = (state: State): ReadonlyMap<string, Group> => {
   const groups = new Map<string, Group>()
-  for (const [key, entries] of groupBy(state, (entry) => entry.key)) {
+  for (const [key, entries] of Map.groupBy(state, (entry) => entry.key)) {
     const values = new Map<string, ReadonlyArray<string>>()
     for (const [path, own] of entries.flatMap((entry) => [...entry.values])) {
       values.set(path, [...(values.get(path) ?? []), ...own])

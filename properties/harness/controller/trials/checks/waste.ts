@@ -1,5 +1,4 @@
 /** Work that changes nothing for the user: pods that roll without a reason, and the writes of an idle controller. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import { hasUnreadyPod } from "#properties/harness/controller/trials/checks/conventions.ts"
 import { objectsFor, type Snapshot, type Transition } from "#properties/harness/controller/trials/checks/transition.ts"
 import { createdWorkloads } from "#properties/harness/controller/trials/checks/workloads.ts"
@@ -76,7 +75,7 @@ export const idleWrites = (observer: Observer): ReadonlyArray<Violation> => {
   const isReaction = (at_ms: number): boolean =>
     foreignChanges_ms.some((change_ms) => change_ms <= at_ms && at_ms <= change_ms + aftermath_ms)
   const late = timedWrites.filter(({ at_ms }) => at_ms > lastProgress_ms + aftermath_ms && !isReaction(at_ms))
-  return [...groupBy(late, ({ request }) => request)]
+  return [...Map.groupBy(late, ({ request }) => request)]
     .filter(([, writes]) => writes.length >= idleWrites_min)
     .map(([request, writes]) => {
       const { key, resource } = namedRequest(request)

@@ -2,10 +2,9 @@
  * The sequences that edit a sample's fields. Each creates a version of the object, edits it to the version before, and
  * edits it back. So every edit ends in a spec with which the object has also been created.
  */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import type { ScriptObject, Step } from "#model/events/steps.ts"
 import { equal } from "#model/objects/equality.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import {
   type Field,
   fieldsOf,
@@ -29,6 +28,7 @@ import {
 } from "#properties/harness/controller/trials/sequences/values.ts"
 import { noHints, type SourceHints } from "#properties/harness/external/go/source-hints.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 /** A field with the sample in which it is edited, and its values in the other samples. */
 export interface Editable {
@@ -76,7 +76,7 @@ export const editablesOf = (samples: ReadonlyArray<ScriptObject>, material: Mate
   const all = samples.flatMap((sample) =>
     fieldsOf(sample, schemaOfObject(sample, application.objects), annotations).map((field) => ({ sample, field }))
   )
-  const byPath = groupBy(all, ({ field }) => field.path)
+  const byPath = Map.groupBy(all, ({ field }) => field.path)
   return [...byPath.values()]
     .map((same) => {
       const [nearest, ...others] = same.toSorted((a, b) => distanceOf(a.field) - distanceOf(b.field))
@@ -164,7 +164,7 @@ export const combinedSequences = (
     seed
   }: { readonly count: number; readonly seed: number; readonly rich?: ReadonlyArray<ScriptObject> }
 ): ReadonlyArray<Sequence> => {
-  const bySample = [...groupBy(editables, ({ sample }) => sample)]
+  const bySample = [...Map.groupBy(editables, ({ sample }) => sample)]
   const edits = ([sample, own]: (typeof bySample)[number]) => {
     const assignment = fc
       .constantFrom(...own.map(({ field }) => field))
@@ -174,7 +174,7 @@ export const combinedSequences = (
     return fc.record({ sample: fc.constant(sample), base, versions: fc.array(version, { minLength: 1, maxLength: 2 }) })
   }
   if (bySample.length === 0) return []
-  return fc.sample(fc.oneof(...bySample.map(edits)), { seed, numRuns: count }).map(({ base, sample, versions }) => {
+  return drawValues(fc.oneof(...bySample.map(edits)), { seed, numRuns: count }).map(({ base, sample, versions }) => {
     const objects = versions.map((all) =>
       all.reduce((object, { field, value }) => withValue(object, field, value), base)
     )

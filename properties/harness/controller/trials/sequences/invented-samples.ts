@@ -1,5 +1,5 @@
 /** Makes up a sample for each definition, if the user gave none: an object that is accepted, and makes most happen. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import type { ScriptObject } from "#model/events/steps.ts"
 import { valuesAt } from "#properties/harness/manifests/application/objects.ts"
 import { reportsProblem } from "#properties/harness/controller/trials/checks/conventions.ts"
@@ -15,6 +15,7 @@ import { runAll, type Session } from "#properties/harness/controller/trials/sess
 import type { Workload } from "#properties/harness/controller/trials/workload.ts"
 import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 /** The first round has the required fields alone. The others add a few fields by lot. */
 const rounds = [1, 20, 60]
@@ -40,9 +41,9 @@ const candidatesOf = (least: ScriptObject, { application }: Workload, count: num
     )
   if (count === 1 || edits.length === 0) return count === 1 ? [least] : []
   const some = fc.shuffledSubarray(edits, { minLength: 1, maxLength: Math.min(3, edits.length) })
-  return fc
-    .sample(some, { seed: count, numRuns: count })
-    .map((chosen) => chosen.reduce((object, { field, value }) => withValue(object, field, value), least))
+  return drawValues(some, { seed: count, numRuns: count }).map((chosen) =>
+    chosen.reduce((object, { field, value }) => withValue(object, field, value), least)
+  )
 }
 
 /** Negative if the object is refused, or the controller fails on it. */

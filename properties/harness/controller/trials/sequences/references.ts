@@ -3,7 +3,6 @@ import { createHash } from "node:crypto"
 import { certifyFromSeed, type KeyPair } from "#impl/http/certificates.ts"
 import type { ScriptObject } from "#model/events/steps.ts"
 import { isRecord } from "#model/objects/record.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { contentOf } from "#properties/harness/controller/trials/intent.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
 
@@ -73,7 +72,7 @@ export const madeUp = (references: ReadonlyArray<Reference>): ScriptObject => {
 /** An object for each reference in the spec. `namespace` is for an object that has none. */
 export const referencedBy = (object: ScriptObject, namespace: string): ReadonlyArray<ScriptObject> => {
   const references = [...referencesBelow(contentOf(object), "", object.metadata.namespace ?? namespace)]
-  return [...groupBy(references, subjectOf).values()].map(madeUp)
+  return [...Map.groupBy(references, subjectOf).values()].map(madeUp)
 }
 
 const changedText = (text: string, key: string): string => {

@@ -1,11 +1,12 @@
 /** The values that a field is given: meaningful ones first, then its bounds, and bad ones that the schema allows. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { type CustomSchema, validateValue } from "#model/objects/custom-schema.ts"
 import { equal } from "#model/objects/equality.ts"
 import { isRecord } from "#model/objects/record.ts"
 import { knownTypeOf } from "#properties/harness/controller/trials/sequences/known-types.ts"
 import { absentName, exampleCertificate } from "#properties/harness/controller/trials/sequences/references.ts"
 import { entrySchemaOf, type FieldSchema, schemaWith } from "#properties/harness/controller/trials/sequences/schemas.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 /** What the choice of values goes by. */
 export interface Slot {
@@ -199,7 +200,7 @@ export const meaningful = (slot: Slot, depth = 0): ReadonlyArray<unknown> => {
     (one) => one !== undefined && isValid(slot, one)
   )
   const arbitrary = valid.length === 0 ? matching(schema) : undefined
-  const drawn = arbitrary === undefined ? [] : fc.sample(arbitrary, { seed: 1, numRuns: 8 })
+  const drawn = arbitrary === undefined ? [] : drawValues(arbitrary, { seed: 1, numRuns: 8 })
   return distinct([...valid, ...drawn.filter((text) => text !== "" && isValid(slot, text))], [current])
 }
 

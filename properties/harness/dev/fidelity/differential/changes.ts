@@ -1,9 +1,10 @@
 /** Generates changes of one field of a valid object, by walking the published schemas. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import { resolved } from "#model/objects/zero-values.ts"
 import { changedValues } from "#properties/harness/dev/fidelity/differential/changed-values.ts"
 import { type Subject, subjects } from "#properties/harness/dev/fidelity/differential/subjects.ts"
 import { type FieldSchema, typeNameOf, validValue } from "#properties/harness/dev/fidelity/differential/valid-values.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 interface Step {
   readonly key: string | number
@@ -69,7 +70,7 @@ const changesOf = (subject: Subject): ReadonlyArray<fc.WeightedArbitrary<Change>
 }
 
 export const generateChanges = (seed: number, count: number): ReadonlyArray<Change> =>
-  fc.sample(fc.oneof(...subjects.flatMap(changesOf)), { seed, numRuns: count, unbiased: true })
+  drawValues(fc.noBias(fc.oneof(...subjects.flatMap(changesOf))), { seed, numRuns: count })
 
 /** For each type with alternatives, the one that valid objects have. A change inside another one replaces it. */
 const alternatives: Readonly<Record<string, string>> = {

@@ -7,7 +7,6 @@
  */
 import type { Line } from "#model/events.ts"
 import { equal } from "#model/objects/equality.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Examiner, HealthyRun } from "#properties/harness/dev/strength/campaign/healthy-campaign.ts"
 import { allowanceAt, lastingHitsOf, repeatWith } from "#properties/harness/dev/strength/code-mutation/runs.ts"
 import type { SampledMutant } from "#properties/harness/dev/strength/code-mutation/sample.ts"
@@ -97,7 +96,7 @@ export class Mutants implements Examiner {
     const hits = isFirstHit ? this.#player.lastingHitsOf(run) : reference.hits
     const due = reached.filter(({ id }) => id in hits)
     // A mutant with a known effect would hide the first effect of another.
-    for (const alike of groupBy(due, (mutant) => mutant.class === "survived").values()) {
+    for (const alike of Map.groupBy(due, (mutant) => mutant.class === "survived").values()) {
       for (const group of inGroups(alike)) this.#repeat(group, reference)
     }
   }

@@ -16,7 +16,6 @@ import {
   type TestRunner,
   TestStatus
 } from "@stryker-mutator/api/test-runner"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type * as Campaign from "#properties/harness/dev/strength/campaign/healthy-campaign.ts"
 import type * as Runs from "#properties/harness/dev/strength/code-mutation/runs.ts"
 import { type Hits, switches, takeHits } from "#properties/harness/dev/strength/code-mutation/switches.ts"
@@ -42,7 +41,7 @@ interface Reaching {
  * So the runs that reach rarely reached mutants come first.
  */
 const rarestFirst = (reaching: ReadonlyArray<Reaching>): ReadonlyArray<Reaching> => {
-  const runsById = groupBy(
+  const runsById = Map.groupBy(
     reaching.flatMap(({ hits }) => Object.keys(hits)),
     (id) => id
   )

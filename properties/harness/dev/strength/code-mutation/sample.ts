@@ -22,7 +22,7 @@ export interface SampledMutant {
 }
 
 const silent = { debug: () => {}, info: () => {}, warn: () => {}, isDebugEnabled: () => false } as unknown as Logger
-const options = { plugins: null, excludedMutations: [], ignorers: [] }
+const options = { plugins: null, excludedMutations: [], ignorers: [], legacyDecorators: false }
 
 const sourcesOf = (modules: string): ReadonlyArray<{ readonly name: string; readonly content: string }> =>
   globSync(`impl/${modules}{.ts,/**/*.ts}`)

@@ -5,7 +5,6 @@ import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import { isNodeAgent } from "#model/events/replaceable.ts"
 import { builtInResources } from "#model/kinds/catalogue.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { withClient } from "#properties/harness/engine/bugs/generic-defects.ts"
 import { processesOf, type RunInput } from "#properties/harness/engine/generators/run-input.ts"
 import { run } from "#properties/harness/engine/run.ts"
@@ -82,7 +81,7 @@ const runsByTime = (suite: Suite, cases: ReadonlyArray<Case>): ReadonlyArray<Rea
   const written = new Set(Object.values(suite.groups).flatMap((group) => group.map(({ name }) => name)))
   // A stopped component wakes for no change, so cases with different kinds of change can share a cluster.
   const ungrouped = cases.filter(({ name }) => written.has(name)).map((one) => ({ ...one, group: "" }))
-  const byTime = groupBy(ungrouped, ({ change_ms }) => change_ms)
+  const byTime = Map.groupBy(ungrouped, ({ change_ms }) => change_ms)
   return [...byTime.values()].flatMap((simultaneous) => runsOf(simultaneous, "virtual"))
 }
 

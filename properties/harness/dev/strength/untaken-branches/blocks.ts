@@ -1,7 +1,6 @@
 /** Joins Go's coverage profiles with the source of their blocks. */
 import { readFileSync } from "node:fs"
 import { basename, dirname, join } from "node:path"
-import { groupBy } from "#properties/framework/group-by.ts"
 
 export interface SourceBlock {
   /** The import path of its package, and the file's name. */
@@ -26,7 +25,7 @@ export interface ProfileLine {
 /** A block has run if it has in any of the profiles. */
 export const readProfiles = (texts: ReadonlyArray<string>): ReadonlyArray<ProfileLine> => {
   const matches = texts.flatMap((text) => [...text.matchAll(/^(\S+):([\d.,]+) (\d+) (\d+)$/gm)])
-  return Array.from(groupBy(matches, ([, file, range]) => `${file} ${range}`).values(), (same) => {
+  return Array.from(Map.groupBy(matches, ([, file, range]) => `${file} ${range}`).values(), (same) => {
     const [, file, range, statements] = same[0]!
     const hasRun = same.some((match) => match[4] !== "0")
     return { file: file!, range: range!.split(/[.,]/).map(Number), statements: Number(statements), hasRun }
@@ -45,7 +44,7 @@ export const withSources = (
   profile: ReadonlyArray<ProfileLine>,
   directoryOf: (importPath: string) => string
 ): ReadonlyArray<SourceBlock> =>
-  [...groupBy(profile, ({ file }) => file)].flatMap(([file, lines]) => {
+  [...Map.groupBy(profile, ({ file }) => file)].flatMap(([file, lines]) => {
     const source = readFileSync(join(directoryOf(dirname(file)), basename(file)), "utf8").split("\n")
     return lines.map((line) => blockIn(source, line)).toSorted((a, b) => a.line - b.line)
   })

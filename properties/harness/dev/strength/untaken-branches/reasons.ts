@@ -1,6 +1,5 @@
 /** Why no case takes a block of Kubernetes. reasons/AREA.tsv has the model-labelled reasons, by function. */
 import { existsSync, readFileSync } from "node:fs"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { SourceBlock } from "#properties/harness/dev/strength/untaken-branches/blocks.ts"
 import { sumOf } from "#properties/harness/engine/counts.ts"
 
@@ -65,7 +64,7 @@ export const accountFor = (blocks: ReadonlyArray<SourceBlock>, stored: ReadonlyA
   const untaken = blocks.filter(({ hasRun, statements }) => !hasRun && statements > 0)
   const counts = new Map<Reason, number>()
   const open: Array<OpenFunction> = []
-  for (const own of groupBy(untaken, (block) => `${block.file} ${block.function}`).values()) {
+  for (const own of Map.groupBy(untaken, (block) => `${block.file} ${block.function}`).values()) {
     let left = own.length
     for (const { blocks: most, reason } of stored.filter((one) => appliesTo(one, own[0]!))) {
       const explained = Math.min(left, most)

@@ -1,5 +1,4 @@
 /** Chooses among the copies of a shard that was retried. */
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Results } from "#properties/harness/engine/campaign/mode/results-format.ts"
 
 const isFinished = ({ lines }: Results): boolean =>
@@ -20,8 +19,8 @@ const best = (copies: ReadonlyArray<Copy>, workersOf: (copy: Copy) => number): C
 
 /** The copies may come from machines with different numbers of workers. */
 const copyOfShard = (all: ReadonlyArray<Results>): Copy => {
-  const copies = [...groupBy(all, ({ header }) => String(header.every)).values()].map((ofSize) =>
-    [...groupBy(ofSize, ({ header }) => String(header.first)).values()].flatMap((ofWorker) =>
+  const copies = [...Map.groupBy(all, ({ header }) => String(header.every)).values()].map((ofSize) =>
+    [...Map.groupBy(ofSize, ({ header }) => String(header.first)).values()].flatMap((ofWorker) =>
       best(
         ofWorker.map((results) => [results]),
         () => 1
@@ -48,6 +47,6 @@ const withAllFailures = (copy: Copy, all: ReadonlyArray<Results>): Copy => {
 
 /** One copy of each shard, in the order of the workers. */
 export const oneCopyOfEach = (all: ReadonlyArray<Results>): ReadonlyArray<Results> =>
-  [...groupBy(all, ({ header }) => String(header.first % header.shards)).values()]
+  [...Map.groupBy(all, ({ header }) => String(header.first % header.shards)).values()]
     .flatMap((ofShard) => withAllFailures(copyOfShard(ofShard), ofShard))
     .toSorted((a, b) => a.header.first - b.header.first)

@@ -1,6 +1,5 @@
 /** What a sweep of `check -f` has covered, and how a report says so. Shards store it, and `merge` adds it up. */
 import { Schema } from "effect"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { count, plural, sumOf } from "#properties/harness/engine/counts.ts"
 import { listed } from "#properties/harness/engine/report/report.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
@@ -27,7 +26,7 @@ export type SweepTotals = typeof SweepTotals.Type
 /** Undefined without a shard. */
 export const joinedSweeps = (shards: ReadonlyArray<SweepTotals>): SweepTotals | undefined => {
   if (shards.length === 0) return undefined
-  const levels = groupBy(
+  const levels = Map.groupBy(
     shards.flatMap((shard) => shard.levels),
     ({ faults, operations }) => `${operations} ${faults}`
   )

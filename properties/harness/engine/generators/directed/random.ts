@@ -1,6 +1,7 @@
 /** Seeded choices that are made one at a time, for generators whose next choice depends on the state of a run. */
 import * as fc from "fast-check"
 import { Chance, type Stream } from "#impl/sim/draws.ts"
+import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
 
 export class Random {
   readonly #stream: Stream
@@ -49,6 +50,6 @@ export class Random {
   }
 
   samples<T>(arbitrary: fc.Arbitrary<T>, count: number): ReadonlyArray<T> {
-    return fc.sample(fc.noBias(arbitrary), { seed: this.id(), numRuns: count })
+    return drawValues(fc.noBias(arbitrary), { seed: this.id(), numRuns: count })
   }
 }

@@ -3,7 +3,7 @@
  * one object the last obstacle of a pod, and the next change hides a lost wake-up. The session has its own driver, so
  * that no other session takes its devices.
  */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import { logUniform } from "#properties/harness/engine/generators/numbers.ts"
 import {

@@ -1,5 +1,5 @@
 /** Sessions in which pods compete for the few devices of the workers. */
-import fc from "fast-check"
+import * as fc from "fast-check"
 import type { MachineDevice } from "#model/events/node-template.ts"
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import { adminAccessLabel } from "#model/objects/devices/claims.ts"

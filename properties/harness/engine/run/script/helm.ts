@@ -24,7 +24,6 @@ import {
   retried,
   type Stage
 } from "#properties/harness/engine/run/script/stage.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { forcedWarning, isConflictWithKubectl } from "#properties/harness/engine/run/script/conflicts.ts"
 import { needsManagers } from "#properties/harness/engine/run/script/write.ts"
 
@@ -74,7 +73,7 @@ const endingOf = ({ failure }: HelmCommand): Ending | undefined => {
 const repeat = (command: HelmCommand, stage: Stage): Action<Applied> =>
   Effect.gen(function* () {
     const warnings: Array<Warning> = []
-    const writes = groupBy(
+    const writes = Map.groupBy(
       command.requests.filter(({ write }) => write.verb !== "delete"),
       subjectOfRequest
     )

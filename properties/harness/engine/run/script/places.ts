@@ -4,7 +4,6 @@ import type { Step, Target } from "#model/events/steps.ts"
 import { type StepOf } from "#model/events/steps.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
 import type { ApplicationState } from "#properties/application/state.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
 import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
@@ -13,7 +12,7 @@ import { until } from "#properties/harness/engine/run/script/stage.ts"
 /** The nodes of each workload's running pods, by its subject. A node is listed once for each pod. */
 const nodesByWorkload = (state: ApplicationState): ReadonlyMap<string, ReadonlyArray<string>> => {
   const pods = state.all("pods").filter((pod) => isActive(pod) && pod.spec.nodeName !== undefined)
-  const groups = groupBy(pods, (pod) => nameOf(state.rootOf(pod)))
+  const groups = Map.groupBy(pods, (pod) => nameOf(state.rootOf(pod)))
   return new Map([...groups].map(([subject, own]) => [subject, own.map(({ spec }) => spec.nodeName!)]))
 }
 

@@ -1,7 +1,6 @@
 /** Applies the releases of a GitOps repository side by side, each after those that it depends on. */
 import { Effect } from "effect"
 import type { ScriptObject } from "#model/events/steps.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { releaseOf } from "#properties/harness/engine/objects/marks.ts"
 import { type Action, type Applied, combined, isComplete, until } from "#properties/harness/engine/run/script/stage.ts"
 import { comesFirst } from "#properties/harness/engine/run/script/waves.ts"
@@ -12,7 +11,7 @@ type Objects = ReadonlyArray<ScriptObject>
 export const inReleases = (objects: Objects, apply: (own: Objects) => Action<Applied>): Action<Applied> => {
   if (!objects.some((object) => releaseOf(object) !== undefined)) return apply(objects)
   const rest = objects.filter((object) => !comesFirst(object))
-  const releases = groupBy(rest, (object) => releaseOf(object)?.name ?? "")
+  const releases = Map.groupBy(rest, (object) => releaseOf(object)?.name ?? "")
   const results = new Map<string, Applied | "skipped">()
   const deploy = ([name, own]: readonly [string, Objects]): Action =>
     Effect.gen(function* () {

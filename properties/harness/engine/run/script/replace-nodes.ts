@@ -8,7 +8,6 @@ import { hasCondition } from "#model/objects/conditions.ts"
 import type { Node } from "#model/objects/node.ts"
 import { notReadyKey, zoneLabel } from "#model/objects/taints.ts"
 import { platformOf, poolOf, renewalOf, unknownPlatform } from "#properties/application/forecast/platforms.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { drained, ignoringAbsence } from "#properties/harness/engine/run/script/forced-drain.ts"
 import { avoid, cordon, rebooted } from "#properties/harness/engine/run/script/maintenance.ts"
 import { untilQuiet } from "#properties/harness/engine/run/script/quiet.ts"
@@ -64,7 +63,7 @@ const upgradeInPlace = (node: Node, step: Upgrade, stage: Stage, reboot: Reboot)
   })
 
 const firstOfEachZone = (nodes: ReadonlyArray<Node>): ReadonlyArray<Node> =>
-  [...groupBy(nodes, ({ metadata }) => metadata.labels?.[zoneLabel] ?? "").values()].map(([first]) => first!)
+  [...Map.groupBy(nodes, ({ metadata }) => metadata.labels?.[zoneLabel] ?? "").values()].map(([first]) => first!)
 
 /** Returns how the step ends, if a drain is blocked and the step may not force it. */
 const upgradePool = (
@@ -115,7 +114,7 @@ const upgradePool = (
 export const replaceNodes = (step: Upgrade, stage: Stage, reboot: Reboot): Action<Ending | undefined> =>
   Effect.gen(function* () {
     const nodes = step.nodes.flatMap((name) => stage.state.get("nodes", "", name) ?? []).filter(isUpgradable)
-    for (const pool of groupBy(nodes, (node) => poolOf(node, step.platform)).values()) {
+    for (const pool of Map.groupBy(nodes, (node) => poolOf(node, step.platform)).values()) {
       const ending = yield* upgradePool(pool, step, stage, reboot)
       if (ending !== undefined) return ending
     }

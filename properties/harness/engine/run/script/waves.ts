@@ -4,7 +4,6 @@
  */
 import type { ScriptObject } from "#model/events/steps.ts"
 import { isDefinition } from "#model/kinds/catalogue.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { isPreexisting, type Operation, releaseOf, settingsOf } from "#properties/harness/engine/objects/marks.ts"
 import { hookOf, isHook, type PruneTime, toolOf, waveOf } from "#properties/harness/engine/objects/tools.ts"
 import type { Stage } from "#properties/harness/engine/run/script/stage.ts"
@@ -61,10 +60,10 @@ const argoWaves = (
 ): ReadonlyArray<Wave> => {
   const ofPruned = ascending(pruned.map(waveOf))
   const reversedWaveOf = (object: ScriptObject): number => ofPruned.at(-1 - ofPruned.indexOf(waveOf(object)))!
-  const prunedByWave = new Map<number, Objects>(groupBy(prunedAt("before-wave", pruned), reversedWaveOf))
+  const prunedByWave = new Map<number, Objects>(Map.groupBy(prunedAt("before-wave", pruned), reversedWaveOf))
   const prunedLast = prunedAt("after-waves", pruned)
   if (prunedLast.length > 0) prunedByWave.set(Infinity, prunedLast)
-  const appliedByWave = groupBy(objects, waveOf)
+  const appliedByWave = Map.groupBy(objects, waveOf)
   const waves = ascending([...appliedByWave.keys(), ...prunedByWave.keys()])
   return waves.map((wave) => {
     const applied = appliedByWave.get(wave) ?? []

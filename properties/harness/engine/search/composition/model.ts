@@ -9,7 +9,6 @@ import { checkRequestFields } from "#model/composition/design/request-fields.ts"
 import { withVersion } from "#model/composition/resource-versions.ts"
 import { valueText, wrongResult } from "#model/composition/design/user-results.ts"
 import { keyOf } from "#model/kinds.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import {
   type UsedNames,
   usedAfter,
@@ -175,7 +174,7 @@ export class RuleModel {
       })
     )
     this.#byTable = memoization.byArguments((requests: ReadonlyArray<Request>) =>
-      groupBy(requests, ({ target }) => this.tables.tableOf(resourceOf(target)))
+      Map.groupBy(requests, ({ target }) => this.tables.tableOf(resourceOf(target)))
     )
   }
 

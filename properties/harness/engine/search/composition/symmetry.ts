@@ -13,7 +13,6 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { selectedNode } from "#model/composition/zonal-volumes.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Row, Rows } from "#properties/harness/engine/search/composition/rows.ts"
 
 /** The positions of a zone's nodes, grouped into the interchangeable ones. */
@@ -56,9 +55,9 @@ const zonesOf = (nodes: ReadonlyArray<Node>, others: string): ReadonlyArray<Read
     return JSON.stringify([[metadata.name, hostname, zone].map(ifMentioned), labels, spec, status])
   }
   const sorted = [...nodes.keys()].toSorted((a, b) => kindOf(a).localeCompare(kindOf(b), "en"))
-  const members = groupBy(sorted, (position) => nodes[position]!.metadata.labels?.[zoneLabel] ?? "")
-  const alike = groupBy([...members.values()], (positions) => positions.map(kindOf).join())
-  return [...alike.values()].map((zones) => zones.map((positions) => [...groupBy(positions, kindOf).values()]))
+  const members = Map.groupBy(sorted, (position) => nodes[position]!.metadata.labels?.[zoneLabel] ?? "")
+  const alike = Map.groupBy([...members.values()], (positions) => positions.map(kindOf).join())
+  return [...alike.values()].map((zones) => zones.map((positions) => [...Map.groupBy(positions, kindOf).values()]))
 }
 
 const bySignature = (a: { signature: string }, b: { signature: string }): number =>

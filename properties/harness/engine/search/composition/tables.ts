@@ -7,7 +7,6 @@ import type { Mover, Process } from "#model/composition/mover.ts"
 import { apply, type Request, type Result, type Stored } from "#model/composition/requests.ts"
 import { isSymmetric, type RuleScope } from "#model/composition/scope.ts"
 import { keyOf } from "#model/kinds.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import {
   isAnonymous,
   refuseKeptNames,
@@ -124,7 +123,7 @@ export class Tables {
   }
 
   storeOf(objects: ReadonlyArray<Stored>): Store {
-    const byTable = groupBy(objects, (object) => this.tableOf(resourceOf(object)))
+    const byTable = Map.groupBy(objects, (object) => this.tableOf(resourceOf(object)))
     return Array.from(byTable, ([name, own]) => this.#withoutHistory(name, own)).reduce(withTable, [])
   }
 

@@ -1,6 +1,6 @@
 module plimsoll.invalid/adapters
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/google/cadvisor v0.56.2

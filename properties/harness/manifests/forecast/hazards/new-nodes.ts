@@ -11,7 +11,6 @@ import { throughOperator } from "#properties/application/forecast/operators.ts"
 import { reaches, volumesOf } from "#properties/application/forecast/placement.ts"
 import { platformOf, poolOf, renewalOf } from "#properties/application/forecast/platforms.ts"
 import { workloadOf } from "#properties/application/forecast/workloads.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Hazard, Risks, PlannedUpgrade } from "#properties/harness/manifests/forecast/hazards/hazard.ts"
 
 /** Kubernetes, a cloud or a driver sets these on each node, with values that differ within a pool. */
@@ -34,7 +33,7 @@ const lostLabels = (node: Node, pool: ReadonlyArray<Node>, { step }: PlannedUpgr
 
 const ofLabels = (upgrade: PlannedUpgrade): Risks => {
   const { nodes, pods, state, step } = upgrade
-  const pools = groupBy(state.all("nodes"), (node) => poolOf(node, step.platform))
+  const pools = Map.groupBy(state.all("nodes"), (node) => poolOf(node, step.platform))
   const lost = new Map(
     nodes.map((node) => [keyOf(node), lostLabels(node, pools.get(poolOf(node, step.platform))!, upgrade)])
   )

@@ -6,7 +6,6 @@ import { belongsToNode } from "#model/events/snapshot.ts"
 import { hasTemplate } from "#properties/application/diagnosis/creation.ts"
 import { throughOperator } from "#properties/application/forecast/operators.ts"
 import { renewalOf } from "#properties/application/forecast/platforms.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import type { Hazard, Risks, PlannedUpgrade } from "#properties/harness/manifests/forecast/hazards/hazard.ts"
 
@@ -43,7 +42,7 @@ const hasMovingTag = ({ image = "", imagePullPolicy }: Container): boolean =>
 
 export const revisionHazards = (upgrade: PlannedUpgrade): Risks => {
   const { pods, state } = upgrade
-  return [...groupBy(pods.filter(isReady), (pod) => state.rootOf(pod))].flatMap(([workload, own]): Risks => {
+  return [...Map.groupBy(pods.filter(isReady), (pod) => state.rootOf(pod))].flatMap(([workload, own]): Risks => {
     const [pod] = own as [Pod]
     const subject = nameOf(workload)
     const why = whyNotRolledOut(workload, own, upgrade)

@@ -8,7 +8,6 @@ import {
   slicePortsOf
 } from "#model/controllers/endpoint-slice/endpoints.ts"
 import { endpointOf, isListable, type View } from "#model/controllers/endpoint-slice/view.ts"
-import { groupBy } from "#properties/framework/group-by.ts"
 import type { Outcome } from "#properties/harness/spec/decision-vectors/outcomes/outcome.ts"
 
 export const endpointSliceOutcome: Outcome<View> = {
@@ -25,7 +24,7 @@ export const endpointSliceOutcome: Outcome<View> = {
     // Kubernetes fails the sync of a pod whose Node it lacks.
     const isComplete = wanted.every((pod) => isListable(view, pod) && pod.status.podIPs?.length === 1)
     if (isBehindOwnWrites || hasDeletionTimestamp(service) || !isComplete) return undefined
-    const groups = [...groupBy(wanted, (pod) => portsWanted(service, pod)).values()].map((members) => ({
+    const groups = [...Map.groupBy(wanted, (pod) => portsWanted(service, pod)).values()].map((members) => ({
       ports: slicePortsOf(service, members[0]!),
       endpoints: members.map((pod) => endpointOf(view, pod))
     }))
