@@ -1,3 +1,4 @@
+/** The result of a fast-check property as data. */
 import * as fc from "fast-check"
 
 /** Runs a property as `fc.assert` does, but returns the result in place of throwing it. */

@@ -2,13 +2,12 @@
 import { Argument, Command } from "effect/cli"
 import { atLeast, handler } from "#properties/harness/cli/commands/flags.ts"
 import { flags, type TeethFlags } from "#properties/harness/cli/commands/mutate-traces/flags.ts"
+import { findFiles } from "#properties/harness/engine/files/paths.ts"
 
 const run = async ({ files: given, ...options }: TeethFlags & { readonly files: ReadonlyArray<string> }) => {
   atLeast("runs", options.runs, 1)
   atLeast("per-kind", options.perKind, 1)
-  const [{ findFiles }, { areRecordings, mutateRecordings }] = await Promise.all([
-    import("#properties/harness/engine/files/paths.ts"),
-    import("#properties/harness/cli/commands/mutate-traces/recorded.ts")])
+  const { areRecordings, mutateRecordings } = await import("#properties/harness/cli/commands/mutate-traces/recorded.ts")
   const files = findFiles(given).map(({ path }) => path).toSorted()
   return areRecordings(files) ? mutateRecordings(files, options)
     : (await import("#properties/harness/cli/commands/mutate-traces/traces.ts")).mutateTraces(files, options)

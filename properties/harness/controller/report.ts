@@ -33,7 +33,6 @@ import { ignoresWorkload, writesIn } from "#properties/harness/controller/trials
 import { addedCases, claimsOf, requestedIn } from "#properties/harness/engine/report/claims.ts"
 import { savedOwnFailures } from "#properties/harness/engine/mode/own-violations.ts"
 import { claimsBeside } from "#properties/harness/engine/report/own-failures.ts"
-import { reasonsOf } from "#properties/harness/engine/report/conclude.ts"
 import {
   type Claim,
   type Finding,
@@ -261,26 +260,15 @@ const factsOf = (checked: Checked, faults: Counts, isVerbose: boolean): Readonly
   ]
 }
 
-const findingJson = ({ trial, ...counts }: Counterexample, finding: Finding): object => {
-  const { kind, message, page, property, says, scenario, trace } = finding
-  const { faults, workload } = trial.plan
-  const repairedAfter_ms = trial.repairs.find(({ isTooLate }) => isTooLate)?.delay_ms
-  const { log } = trial
-  return {
-    id: property,
-    kind,
-    says,
-    message,
-    faults,
-    steps: workload.steps,
-    log,
-    repairedAfter_ms,
-    ...counts,
-    trace,
-    scenario,
-    page
-  }
-}
+/** What the common report lacks. */
+const counterexampleJson = ({ trial, ...counts }: Counterexample, { property }: Finding): object => ({
+  property,
+  faults: trial.plan.faults,
+  steps: trial.plan.workload.steps,
+  log: trial.log,
+  repairedAfter_ms: trial.repairs.find(({ isTooLate }) => isTooLate)?.delay_ms,
+  ...counts
+})
 
 /** What a verdict of "held" means little without. */
 const doubtsOf = (campaign: Campaign, coverage: CoverageSummary | undefined): ReadonlyArray<Warning> => {
@@ -370,13 +358,12 @@ const reportOf = (checked: Checked, context: ModeContext): Report => {
     seed,
     input: input.source ?? input.manifests[0]?.file,
     isPrivate: true,
-    json: (conclusion) => ({
-      undecided: reasonsOf(conclusion),
+    json: () => ({
       ...jsonOf(checked),
       faults,
       coverage,
       logFile,
-      findings: campaign.findings.map((one, index) => findingJson(one, found[index]!))
+      counterexamples: campaign.findings.map((one, index) => counterexampleJson(one, found[index]!))
     })
   }
 }

@@ -9,6 +9,7 @@ import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { inProcess, launcher, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
 import { itUnlessSampled } from "#properties/testing/sample.ts"
+import { controllerJson } from "#properties/testing/controller-json.ts"
 
 const out = newDirectory()
 afterAll(() => rmSync(out, { recursive: true }))
@@ -18,7 +19,7 @@ const start = (...args) => spawn(process.execPath, [launcher, "check", "--out", 
 const check = async (...args) => {
   const child = start(...args)
   const [stdout, stderr, [status]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")])
-  return { status, stderr, ...stdout !== "" && JSON.parse(stdout) }
+  return { status, stderr, ...stdout !== "" && controllerJson(stdout) }
 }
 
 const operator = ["--go", example("")]
@@ -47,7 +48,8 @@ itUnlessSampled("holds for the example in real time", async () => {
 it("finds the example's bug behind a ten-minute timer", async () => {
   const flags = ["--faults", "crash", "--runs", "1", "--jobs", "1"]
   const buggy = await check("-f", scaling, ...operator, ...flags, "--", "--bug", "backup-again", "--lease", "5m")
-  expect(buggy).toMatchObject({ status: 1, findings: [{ id: "operator.nothing-created-twice", steps: [], repeated: 1,
+  expect(buggy).toMatchObject({ status: 1, findings: [{ property: "operator.nothing-created-twice", steps: [],
+    repeated: 1,
     faults: [{ type: "crash", step: 1, request: "create configmaps default/orders-backup-*" }] }] })
   const [{ trace }] = buggy.findings
   expect(readFileSync(trace, "utf8")).toContain('"type":"operator.logged"')
@@ -73,7 +75,8 @@ it.each([
 it("finds the claim that the example leaves behind after scaling down by two, without a scenario", async () => {
   const flags = ["-f", example("crd.yaml"), "-f", example("database.yaml"), "--faults=none", "--fail-fast", "--jobs=1"]
   const { findings } = await check(...flags, ...operator, "--", "--bug", "edge")
-  expect(findings).toMatchObject([{ id: "operator.history-independent", message: expect.stringMatching(/^Persist/) }])
+  expect(findings).toMatchObject([{ property: "operator.history-independent",
+    message: expect.stringMatching(/^Persist/) }])
 })
 
 it("says how to pass samples whose kustomization does not render", async () => {
@@ -111,7 +114,7 @@ it.concurrent.each([
     await send("PATCH", database, { metadata: { labels: { n: "" + i } } }) }`, "objects were still written"]
 ])("reports %s without any fault", async (id, body, message) => {
   expect(await check("--faults=none", ...program(id, body)))
-    .toMatchObject({ status: 1, findings: [{ id, faults: [], message: expect.stringContaining(message) }] })
+    .toMatchObject({ status: 1, findings: [{ property: id, faults: [], message: expect.stringContaining(message) }] })
 })
 
 it("is inconclusive if the controller writes nothing, and refuses a command that does not exist", async () => {

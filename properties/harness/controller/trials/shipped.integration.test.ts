@@ -14,6 +14,7 @@ import { defaultWorld } from "#properties/harness/manifests/world-settings.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
+import { controllerJson } from "#properties/testing/controller-json.ts"
 
 const out = newDirectory()
 afterAll(() => rmSync(out, { recursive: true }))
@@ -142,14 +143,14 @@ it("the process gets its pod's files and its webhook's calls in real time too", 
 const check = async (...args) => {
   const common = ["--out", out, "--json", "--seed", "1", "--jobs", "1", "--horizon-minutes", "0.5"]
   const { status, stderr, stdout } = await inProcess("check", ...common, ...args)
-  return { status, stderr, ...(stdout !== "" && JSON.parse(stdout)) }
+  return { status, stderr, ...(stdout !== "" && controllerJson(stdout)) }
 }
 const project = ["-k", paths.kustomize[0], "-f", paths.filename[0], "--cluster", cluster, "--faults", "none"]
 
 it("finds a bug from the project alone, and writes a scenario that the fix passes", async () => {
   const found = await check(...project, "--fail-fast", "--", binary, "--bug", "keep-ingress")
   const steps = [{ type: "apply" }, { type: "patch", patch: { spec: { ingress: null } } }]
-  expect(found).toMatchObject({ status: 1, findings: [{ id: "operator.history-independent", steps }] })
+  expect(found).toMatchObject({ status: 1, findings: [{ property: "operator.history-independent", steps }] })
   const [{ scenario, trace }] = found.findings
   expect((await inProcess("replay", trace)).stdout).toMatch(/^same: /)
   const kept = join(out, "kept.yaml")

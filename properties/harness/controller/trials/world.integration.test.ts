@@ -17,6 +17,7 @@ import { defaultWorld } from "#properties/harness/manifests/world-settings.ts"
 import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
+import { controllerJson } from "#properties/testing/controller-json.ts"
 
 const out = newDirectory()
 const example = (file) => packageFile(`examples/operator/queue/${file}`)
@@ -155,12 +156,12 @@ const check = async (...args) => {
     ...args
   )
   expect(stdout, stderr).not.toBe("")
-  return { status, ...JSON.parse(stdout) }
+  return { status, ...controllerJson(stdout) }
 }
 
 it("finds the one field of a group that matters, with the value from the source", async () => {
   const report = await check("--go", example(""), "--fail-fast", "--faults=none", "--", "--bug", "keep-dedicated")
-  expect(report.findings).toMatchObject([{ id: "operator.history-independent", steps: [{}, { type: "patch" }] }])
+  expect(report.findings).toMatchObject([{ property: "operator.history-independent", steps: [{}, { type: "patch" }] }])
   expect(report.findings[0].steps[1].patch).toEqual({ spec: { plan: null } })
   expect(report).toMatchObject({ world: { name: "answers" }, samples: [{ status: "phase Running", hasFailed: false }] })
   const { covered, profile, statements } = report.coverage
@@ -172,7 +173,7 @@ it("finds the one field of a group that matters, with the value from the source"
 it("makes up a Node that the selector matches, and takes its label away", async () => {
   const report = await check("--fail-fast", "--faults=none", "--", built.binary, "--bug", "keep-mark")
   expect(report.findings).toMatchObject([
-    { id: "operator.history-independent", message: expect.stringMatching(/^Node/) }
+    { property: "operator.history-independent", message: expect.stringMatching(/^Node/) }
   ])
 })
 

@@ -33,9 +33,9 @@ const measure = (base: string, binary: string, directory: string): ReadonlyArray
     const flags = ["--seed=1", "--jobs=1", `--runs=${runs}`, "--json", "--out", directory]
     const args = [launcherOf(checkout), "check", "-f", file, ...flags, "--", binary]
     const before_s = childrenCpu_s()
-    const { stderr, stdout } = spawnSync(process.execPath, args, { encoding: "utf8", env: childEnvironment() })
-    const report = JSON.parse(stdout || "{}") as { trials?: number; findings?: ReadonlyArray<unknown>; faults: Counts }
-    if (report.trials !== runs || report.findings?.length !== 0) throw new Error(`${checkout}: ${stdout}${stderr}`)
+    const { status, stderr, stdout } = spawnSync(process.execPath, args, { encoding: "utf8", env: childEnvironment() })
+    const report = JSON.parse(stdout || "{}") as { trials?: number; faults: Counts }
+    if (report.trials !== runs || status !== 0) throw new Error(`${checkout}: ${stdout}${stderr}`)
     return { cpu_s: childrenCpu_s() - before_s, faults: sumOf(Object.values(report.faults), (count) => count) }
   }
   const yieldOf = (checkout: string): Yield => {
@@ -83,7 +83,7 @@ export const controllerBench = (base: string): Promise<ReadonlyArray<Measured>> 
 
 interface PollingReport {
   readonly fields: Readonly<Record<string, ReadonlyArray<string>>>
-  readonly findings: ReadonlyArray<unknown>
+  readonly counterexamples: ReadonlyArray<unknown>
   readonly trials: number
   readonly missed: number
 }
@@ -107,9 +107,9 @@ const measurePolling = (binary: string, directory: string): ReadonlyArray<Measur
     { name: "fields", value: Object.values(whole.fields).flat().length, unit: "fields", least: 60 },
     { name: "fields that were not tried", value: whole.fields["not tried"]!.length, unit: "fields", most: 0 },
     { name: "trials in which a fault took place", value: whole.trials - whole.missed, unit: "trials", least: 30 },
-    { name: "findings in the correct controller", value: whole.findings.length, unit: "findings", most: 0 },
+    { name: "findings in the correct controller", value: whole.counterexamples.length, unit: "findings", most: 0 },
     { name: "CPU time of that check", value: whole.cpu_s, unit: "CPU seconds", most: 300 },
-    { name: "findings with a bug and --minutes 1", value: limited.findings.length, unit: "findings", least: 1 },
+    { name: "findings with a bug and --minutes 1", value: limited.counterexamples.length, unit: "findings", least: 1 },
     { name: "wall time of that check", value: limited.wall_s, unit: "seconds", most: 65 }
   ]
 }

@@ -91,6 +91,24 @@ export const mayBeTooDeep = (json: string): boolean => {
   return brackets >= inputLimits.nesting
 }
 
+/** Enforces the limits on the values of one file, whose parts may be shared through YAML aliases. */
+export class Expansion {
+  readonly #seen = new WeakSet<object>()
+  #repeatedValues = 0
+  #characters = 0
+
+  add(value: unknown, where: string, level = 0, isRepeated = false): void {
+    if (level > inputLimits.nesting) throw overLimit("nesting", where)
+    if (isRepeated && ++this.#repeatedValues > inputLimits.aliasedValues) throw overLimit("aliasedValues", where)
+    if (typeof value === "string") this.#characters += value.length
+    if (this.#characters > inputLimits.aliasedSize) throw overLimit("aliasedSize", where)
+    if (typeof value !== "object" || value === null) return
+    const isShared = this.#seen.has(value)
+    this.#seen.add(value)
+    for (const child of Object.values(value)) this.add(child, where, level + 1, isShared)
+  }
+}
+
 /** Enforces the limits on text without a record. */
 export class SinceLastRecord {
   readonly #name: string

@@ -141,8 +141,9 @@ const withoutQuotation: Partial<Record<ErrorCode, string>> = {
   TAG_RESOLVE_FAILED: "a tag is unknown; put a value that starts with ! in quotes",
   UNEXPECTED_TOKEN: "the line has unexpected text; check its indentation and its quotes"
 }
-const mayHoldSecret = /\b(?:Secret|stringData)\b|\bsecrets?\/|\bdata["']?:/
+
+export const mayHoldSecret = (text: string): boolean => /\b(?:Secret|stringData)\b|\bsecrets?\/|\bdata["']?:/.test(text)
 
 /** Describes an error in `text`, without quoting what may be the value of a Secret. */
 export const describeYamlError = ({ code, message }: YAMLError, text: string): string =>
-  mayHoldSecret.test(text) ? (withoutQuotation[code] ?? message) : message
+  mayHoldSecret(text) ? (withoutQuotation[code] ?? message) : message

@@ -2,29 +2,18 @@
  * Splits text into YAML records: documents, or the elements of a top-level sequence. The `items` of a list are parsed
  * one by one if they are written as kubectl writes them, because the parser needs much memory for a large document.
  */
-import { load } from "js-yaml"
-import { inputLimits, isTooDeep, overLimit, SinceLastRecord } from "#properties/harness/engine/files/limits.ts"
+import { CORE_SCHEMA, load, mergeTag, YAMLException } from "js-yaml"
+import { Expansion, inputLimits, overLimit, SinceLastRecord } from "#properties/harness/engine/files/limits.ts"
 import { isMessage, MarginKeys } from "#properties/harness/engine/files/outputs.ts"
 import { type InputRecord, ListItems, type RecordReader } from "#properties/harness/engine/files/record.ts"
-import { describeYamlError, YamlTrees } from "#properties/harness/engine/files/yaml-tree.ts"
+import { mayHoldSecret } from "#properties/harness/engine/files/yaml-tree.ts"
 
 const isBlank = (text: string): boolean => /^\s*(?:#|$)/.test(text)
 /** An item with an anchor cannot be parsed apart from the items that refer to it. */
 const hasAnchor = (text: string): boolean => /(?:^\s*-|:)\s+&\S/.test(text)
 
-/**
- * js-yaml is about ten times as fast as the parser of `YamlTrees`, which matters for a bundle. Undefined for a text
- * that needs that parser's limits or messages: one with an alias, a merge key or a mistake.
- */
-const parsedQuickly = (text: string): unknown => {
-  const { flowEntries } = inputLimits
-  if (text.includes("<<:") || text.split(",", flowEntries).length >= flowEntries) return undefined
-  try {
-    return load(text, { maxAliases: 0 })
-  } catch {
-    return undefined
-  }
-}
+/** js-yaml is about ten times as fast as the parser for manifests, which matters for a bundle. */
+const options = { schema: CORE_SCHEMA.withTags(mergeTag), maxDepth: inputLimits.nesting + 1 }
 
 class Block {
   text = ""
@@ -37,7 +26,7 @@ export class YamlReader implements RecordReader {
   readonly #name: string
   readonly #emit: (record: InputRecord) => void
   readonly #sinceLast: SinceLastRecord
-  readonly #trees = new YamlTrees()
+  readonly #expansion = new Expansion()
   #partialLine = ""
   #keys = new MarginKeys()
   #document = new Block()
@@ -105,24 +94,17 @@ export class YamlReader implements RecordReader {
   }
 
   #parse({ line, text }: Block): unknown {
-    const plain = parsedQuickly(text)
-    if (plain !== undefined && !isTooDeep(plain)) return plain
-    const lineAt = (offset: number): number => line + text.slice(0, offset).split("\n").length - 1
-    const where = (offset: number): string => `${this.#name}:${lineAt(offset)}`
-    const document = this.#trees.parse(text, { merge: true, logLevel: "error" }, where)
-    const [error] = document.errors
-    if (error !== undefined) {
-      this.#problem ??= { line: lineAt(error.pos[0]), why: `is not YAML: ${describeYamlError(error, text)}` }
+    try {
+      const value = load(text, options)
+      if (this.#hasAnchors) this.#expansion.add(value, `${this.#name}:${line}`)
+      return value
+    } catch (error) {
+      if (!(error instanceof YAMLException)) throw error
+      // The reason may quote the text.
+      const why = mayHoldSecret(text) ? "is not YAML" : `is not YAML: ${error.reason}`
+      this.#problem ??= { line: line + (error.mark?.line ?? 0), why }
       return undefined
     }
-    let value: unknown
-    try {
-      value = document.toJS()
-    } catch (thrown) {
-      this.#problem ??= { line, why: `is not YAML: ${(thrown as Error).message}` }
-    }
-    if (isTooDeep(value)) throw overLimit("nesting", `${this.#name}:${line}`)
-    return value
   }
 
   #endItem(): void {

@@ -14,6 +14,7 @@ import { packageFile } from "#properties/harness/engine/package-files.ts"
 import { runAlone } from "#properties/harness/external/virtual-time/run-alone.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
+import { controllerJson } from "#properties/testing/controller-json.ts"
 
 const directory = newDirectory()
 const probe = join(directory, "probe")
@@ -135,7 +136,7 @@ describe("a controller", () => {
       ...args
     )
     expect(stdout, stderr).not.toBe("")
-    return { status, text: stdout, ...JSON.parse(stdout) }
+    return { status, text: stdout, ...controllerJson(stdout) }
   }
   const real = "--clock=real --quiet-seconds=0.3 --faults=refuse"
 
@@ -178,7 +179,7 @@ describe("a controller", () => {
 
   it("is reported for a repair after the horizon, and the scenario repeats the trace", async () => {
     const first = await check(scenario(), "--faults=refuse", "ignore-error", "10h")
-    expect(first).toMatchObject({ status: 1, findings: [{ id: "operator.end-state-matches" }] })
+    expect(first).toMatchObject({ status: 1, findings: [{ property: "operator.end-state-matches" }] })
     expect(first.findings[0].repairedAfter_ms / 3_600_000).toBeCloseTo(10)
     const trace = readFileSync(first.findings[0].trace, "utf8")
     const again = await check(first.findings[0].scenario, "--fail-fast", "ignore-error", "10h")
@@ -226,7 +227,7 @@ describe("a controller", () => {
 
   it("is reported for a hot loop, and for a panic with its message", async () => {
     const loop = await check(scenario(), "--fail-fast", "ignore-error", "1ms")
-    expect(loop.findings).toMatchObject([{ id: "operator.no-hot-loop" }])
+    expect(loop.findings).toMatchObject([{ property: "operator.no-hot-loop" }])
     const panic = await check(scenario(), "--fail-fast", "panic")
     expect(panic.findings[0].log[0]).toBe("panic: assignment to entry in nil map")
   })
@@ -237,7 +238,7 @@ describe("a controller", () => {
     expect(atOnce.report.verdict).toBe("unknown")
     expect(JSON.stringify(atOnce.undecided)).toContain("after an answer that Plimsoll made up")
     const later = await check(scenario(), "--faults=none", "recover-after-call", "1s")
-    expect(later.findings).toMatchObject([{ id: "operator.no-panic" }])
+    expect(later.findings).toMatchObject([{ property: "operator.no-panic" }])
   })
 
   it("is inconclusive for such a panic under its own tests too", async () => {
@@ -250,7 +251,7 @@ describe("a controller", () => {
 
   it("is crashed at the creation of an object whose name it chooses at random", async () => {
     expect((await check(scenario(), "--faults=crash --shrink-seconds=0", "random-name")).findings).toMatchObject([
-      { id: "operator.nothing-created-twice", faults: [{ request: "create configmaps default/result-????????" }] }
+      { property: "operator.nothing-created-twice", faults: [{ request: "create configmaps default/result-????????" }] }
     ])
   })
 
@@ -258,7 +259,7 @@ describe("a controller", () => {
     const deliberate = await check(scenario(), "--faults=refuse", "fail-at-start", "cannot start")
     expect(deliberate).toMatchObject({ status: 0, faults: { refuse: 1 } })
     const mistaken = await check(scenario(), "--faults=refuse", "fail-at-start")
-    expect(mistaken.findings).toMatchObject([{ id: "operator.keeps-running" }])
+    expect(mistaken.findings).toMatchObject([{ property: "operator.keeps-running" }])
   })
 
   it("gets the definition for which it has waited in vain, and is reported for any other late exit", async () => {
@@ -268,7 +269,7 @@ describe("a controller", () => {
     const supplied = await check(file, "--faults=crash", "await-kind", missing)
     expect(supplied).toMatchObject({ status: 0, madeUp: ["CustomResourceDefinition widgets.other.example.com"] })
     const other = await check(file, "--faults=crash", "await-kind", "out of luck")
-    expect(other.findings).toMatchObject([{ id: "operator.keeps-running" }])
+    expect(other.findings).toMatchObject([{ property: "operator.keeps-running" }])
   })
 
   it.each([
@@ -328,7 +329,7 @@ describe("a controller", () => {
 
   it("in real time, is not repaired by a watch that skipped time would end", async () => {
     const report = await check(scenario(), real, "ignore-error-and-watch")
-    expect(report).toMatchObject({ status: 1, findings: [{ id: "operator.end-state-matches", repeated: 3 }] })
+    expect(report).toMatchObject({ status: 1, findings: [{ property: "operator.end-state-matches", repeated: 3 }] })
   })
 
   it("in real time, is not blamed for a finding that does not come back", async () => {

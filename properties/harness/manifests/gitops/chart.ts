@@ -14,7 +14,7 @@ import {
 } from "#properties/harness/manifests/gitops/release.ts"
 import { inSource, mappedChart, shownUrl, type Source, unmapped } from "#properties/harness/manifests/gitops/sources.ts"
 import { allowedBy } from "#properties/harness/manifests/render/allowed.ts"
-import { rewrittenArchive } from "#properties/harness/manifests/render/chart-archive.ts"
+import { filesInArchive, rewrittenArchive } from "#properties/harness/manifests/render/chart-archive.ts"
 import { copyChart, pullChart, withDependencies } from "#properties/harness/manifests/render/dependencies.ts"
 import { isChart, renderChart } from "#properties/harness/manifests/render/helm.ts"
 import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
@@ -67,8 +67,7 @@ const withDefaults = (chart: string, defaults: NonNullable<ChartRelease["default
   }
   const archive = readFileSync(chart)
   const inChart = (path: string): string => path.replace(/^\/?[^/]+/, "")
-  const files = new Map<string, Buffer>()
-  rewrittenArchive(archive, (path, content) => void files.set(inChart(path), content))
+  const files = new Map(filesInArchive(archive).map(({ content, path }) => [inChart(path), content]))
   const values = Buffer.from(JSON.stringify(defaults((path) => files.get(posix.join("/", path))?.toString())))
   writeFileSync(
     copy,

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs"
 import { globSync } from "tinyglobby"
-import { rewrittenArchive } from "#properties/harness/manifests/render/chart-archive.ts"
+import { filesInArchive } from "#properties/harness/manifests/render/chart-archive.ts"
 
 /** Helm has had this flag since 3.16. */
 const skipSchemaFlag = "--skip-schema-validation"
@@ -32,10 +32,7 @@ const isIncompleteSchema = (text: string): boolean => {
 
 const hasIncompleteSchema = (path: string, content: Buffer): boolean => {
   if (path.endsWith("values.schema.json")) return isIncompleteSchema(content.toString())
-  if (!path.endsWith(".tgz")) return false
-  let isIncomplete = false
-  rewrittenArchive(content, (inner, bytes) => void (isIncomplete ||= hasIncompleteSchema(inner, bytes)))
-  return isIncomplete
+  return path.endsWith(".tgz") && filesInArchive(content).some((file) => hasIncompleteSchema(file.path, file.content))
 }
 
 /** Helm reports a file that cannot be read. */

@@ -44,9 +44,8 @@ export const suiteReport = (
       )
     ],
     sentences: { held: `no property was violated in ${plural(sessions.length, "session")}` },
-    json: ({ sentence }) => ({
+    json: () => ({
       suiteExitCode,
-      sentence,
       ignoredFlags,
       sessions: servers.flatMap(({ session }) => session ?? [])
     })
