@@ -5,36 +5,40 @@
 
 /** @param {ReadonlyArray<string>} names */
 const harness = (...names) => names.map((name) => `harness/${name}`)
-/** @param {ReadonlyArray<string>} names */
-const engine = (...names) => harness(...names.map((name) => `engine/${name}`))
+/** @param {string} name */
+const mode = (name) => harness(`modes/${name}`)
 
-/** The empty name stands for the components' properties: whatever no other row names. */
+/** The empty name stands for the properties themselves: whatever no other row names. */
 const rows = [
   ["main", "library"],
-  harness("cli"),
+  harness("cli", "library"),
   harness("dev"),
-  harness("store"),
-  harness("component"),
-  harness("controller"),
-  harness("serve"),
+  mode("store"),
+  mode("component"),
+  mode("controller"),
+  mode("serve"),
+  mode("model-check"),
+  mode("scenario"),
+  mode("manifests"),
+  mode("judge"),
+  [...mode("campaign"), ...mode("crash-each-write")],
+  harness("check"),
+  harness("search", "counterexample", "bugs"),
   harness("model-check"),
-  harness("falsify"),
-  harness("manifests"),
+  harness("scenario", "manifests"),
   harness("external"),
-  harness("judge"),
+  harness("recordings"),
   harness("spec"),
-  engine("campaign/mode"),
-  engine("mode"),
-  engine("report"),
-  engine("bugs", "pages"),
-  engine("campaign", "explain", "search"),
-  engine("shrink"),
-  engine("run", "suite"),
-  harness("cases"),
-  engine("check", "generators", "callbacks"),
-  engine("processes", "objects"),
-  engine("files"),
-  engine("component-aliases", "counts", "package-files", "secrets", "shell-word"),
+  harness("options", "saved"),
+  harness("report"),
+  harness("explain"),
+  harness("shrink"),
+  harness("run", "suite"),
+  ["cases"],
+  harness("checks", "generate"),
+  harness("processes", "objects"),
+  harness("files"),
+  harness("component-aliases", "counts", "package-files", "secrets", "shell-word"),
   [""],
   ["framework"]
 ]
@@ -61,7 +65,7 @@ export const folderOrder = {
       return { Program: (node) => context.report({ node, message: `${path} is in no folder of folder-order.js` }) }
     }
     const check = ({ source }) => {
-      const target = /^#properties\/(.+)/.exec(source?.value ?? "")?.[1]
+      const target = /^#(?:properties\/|(?=harness\/))(.+)/.exec(source?.value ?? "")?.[1]
       const imported = target === undefined ? undefined : placeOf(target)
       if (imported === undefined || imported.row >= own.row) return
       context.report({ node: source, message: `${nameOf(own)} may not import ${nameOf(imported)}, which is above it` })

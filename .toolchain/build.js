@@ -55,7 +55,8 @@ const buildDeclarations = () => {
   execFileSync(process.execPath, [tsc, "-p", ".toolchain/tsconfig.json", "--checkers", "1"], { stdio: "inherit" })
   for (const file of globSync("model/**/*.d.ts")) writeFileSync(`dist/lib/${file}`, readFileSync(file))
   for (const file of globSync("**/*.d.ts", { cwd: "dist/lib" })) {
-    const text = readFileSync(`dist/lib/${file}`, "utf8").replace(/"#([a-z]+\/[^"]+?)(?:\.d)?\.ts"/g,
+    const text = readFileSync(`dist/lib/${file}`, "utf8").replaceAll('"#harness/', '"#properties/harness/').replace(
+      /"#([a-z]+\/[^"]+?)(?:\.d)?\.ts"/g,
       (_, target) => `"./${posix.relative(posix.dirname(file), `${target}.js`)}"`)
     writeFileSync(`dist/lib/${file}`, text)
   }

@@ -45,15 +45,15 @@ it("installs a costly tool for the rotation at some commits, but not at most", (
 })
 
 it.each([
-  ["properties/harness/judge/check.ts", "properties/harness/judge/check.test.ts", "edited"],
+  ["properties/harness/modes/judge/check.ts", "properties/harness/modes/judge/check.test.ts", "edited"],
   [
     "properties/harness/manifests/render/helm.ts",
     "properties/harness/manifests/gitops.integration.test.ts",
     "declared"
   ],
   ["properties/harness/manifests/render/helm.ts", "properties/harness/dev/strength/blame.test.ts", "rotating"],
-  ["properties/kubelet/waits.ts", "properties/harness/dev/strength/blame.test.ts", "declared"],
-  ["model/kubelet.ts", "properties/kubelet/behaviour.test.ts", "declared"],
+  ["properties/kubernetes/kubelet/waits.ts", "properties/harness/dev/strength/blame.test.ts", "declared"],
+  ["model/kubelet.ts", "properties/kubernetes/kubelet/behaviour.test.ts", "declared"],
   ["model/kubelet.ts", "properties/harness/manifests/gitops.integration.test.ts", "rotating"]
 ])("after a change of %s, %s is %s", (changed, test, reason) => {
   expect(reasonsAfter([changed])(test)).toBe(reason)

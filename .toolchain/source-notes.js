@@ -96,7 +96,7 @@ const records = () => Object.fromEntries(["model/events.ts", "traces/format.ts"]
 
 /** Returns a function from a limit to the files that import it. */
 const importers = () => {
-  const imports = sourcesIn(["{model,impl,properties}/**/*.ts", "!properties/harness"]).flatMap((user) => {
+  const imports = sourcesIn(["{model,impl,properties}/**/*.ts", "!properties/{cases,harness}"]).flatMap((user) => {
     const text = read(user)
     return [...text.matchAll(/^import (?:\{([^}]*)\}|\* as (\w+)) from "#(model\/limits[^"]*)"/gm)]
       .map(([, names, alias, file]) => ({ user, file,
@@ -145,7 +145,8 @@ const textOf = (node) => node.type === "BinaryExpression" ? textOf(node.left) + 
 
 /** The reason of an exemption is its field `reason`, or else the docstring of its literal or its constant. */
 const exemptions = () => {
-  const files = sourcesIn(["properties/**/*.ts", "!properties/{harness,testing,framework/expectations,known-defects}"])
+  const files = sourcesIn(["properties/**/*.ts",
+    "!properties/{cases,harness,testing,framework/expectations,known-defects}"])
   return files.filter((file) => /name: "[a-z]/.test(read(file))).flatMap((file) => {
     const { docOf, program } = parse(file)
     const constants = constantsOf(program)

@@ -6,9 +6,9 @@ const harness = "properties/harness"
 
 /** Each pattern is a path without `.test.ts`. `npm test` runs too, and has a small input for each mode. */
 export const alwaysRun: ReadonlyArray<string> = [
-  `${harness}/engine/run/{regressions,simulator-version}`,
-  `${harness}/{engine/bugs/catalogue,dev/strength/suites/named-bugs}`,
-  "properties/controllers/*/planted",
+  `${harness}/run/{regressions,simulator-version}`,
+  `${harness}/{bugs/catalogue,dev/strength/suites/named-bugs}`,
+  "properties/kubernetes/controllers/*/planted",
   `${harness}/dev/compatibility`
 ]
 
@@ -18,26 +18,33 @@ interface Subject {
   readonly tests: ReadonlyArray<string>
 }
 
-const simulator = ["{model,impl}/**/*", "properties/*", "properties/!(harness)/**/*", `${harness}/engine/run/*`]
-const strength = `${harness}/{cases,dev/strength}/**/*`
+const simulator = ["{model,impl}/**/*", "properties/*", "properties/!(cases|harness)/**/*", `${harness}/run/*`]
+const strength = "properties/{cases,harness/dev/strength}/**/*"
 
 /** The tests of other areas that a change concerns. */
 export const subjects: ReadonlyArray<Subject> = [
-  { changed: "model/**", tests: [...simulator, strength, `${harness}/{spec,model-check,engine/search}/**/*`] },
+  { changed: "model/**", tests: [...simulator, strength, `${harness}/{spec,model-check,modes/model-check}/**/*`] },
   {
     changed: "impl/**",
     tests: [...simulator, `${harness}/dev/fidelity/*`, `${harness}/dev/strength/simulated-suite.*`]
   },
-  { changed: "impl/{api-server,http}/**", tests: [`${harness}/{external/server,serve}/**/*`] },
-  { changed: "properties/{*.ts,!(harness|testing)/**}", tests: [...simulator, strength, `${harness}/judge/check/*`] },
-  { changed: "properties/{application,framework}/**", tests: [`${harness}/{falsify,manifests/application}/*`] },
-  { changed: `${harness}/cases/**`, tests: [strength, `${harness}/component/suite*`] },
-  { changed: `${harness}/engine/**`, tests: [`${harness}/cli/**/*`] },
-  { changed: `${harness}/external/**`, tests: [`${harness}/{component,controller,serve}/**/*`] },
-  { changed: `${harness}/judge/**`, tests: [`${harness}/cli/{judge,record}`] },
+  { changed: "impl/{api-server,http}/**", tests: [`${harness}/{external/server,modes/serve}/**/*`] },
+  {
+    changed: "properties/{*.ts,!(cases|harness|testing|tests)/**}",
+    tests: [...simulator, strength, `${harness}/modes/judge/check/*`]
+  },
+  { changed: "properties/{application,framework}/**", tests: [`${harness}/{search/guided,modes/manifests}/*`] },
+  { changed: "properties/cases/**", tests: [strength, `${harness}/modes/component/suite*`] },
+  { changed: `${harness}/{*.ts,!(dev|external|modes|spec)/**}`, tests: [`${harness}/{cli,library}/**/*`] },
+  { changed: `${harness}/{manifests,scenario}/**`, tests: [`${harness}/modes/{manifests,scenario}/**/*`] },
+  { changed: `${harness}/external/**`, tests: [`${harness}/modes/{component,controller,serve}/**/*`] },
+  { changed: `${harness}/{modes/judge,recordings}/**`, tests: [`${harness}/{cli/{judge,record},modes/judge/**/*}`] },
   { changed: "traces/{*.ts,page-data/**,viewer/**}", tests: ["traces/**/*", `${harness}/cli/{replay,show}*`] },
-  { changed: "traces/fixtures/{cases,claims,gitops,manifests}/**", tests: [`${harness}/{manifests/**/*,dev/claims*}`] },
-  { changed: "traces/{recordings,fixtures/{real,recorded-alarms}}/**", tests: [`${harness}/judge/**/*`] },
+  {
+    changed: "traces/fixtures/{cases,claims,gitops,manifests}/**",
+    tests: [`${harness}/{**/manifests/**/*,dev/claims*}`]
+  },
+  { changed: "traces/{recordings,fixtures/{real,recorded-alarms}}/**", tests: [`${harness}/modes/judge/**/*`] },
   { changed: "{README.md,action.yml,docs/**,examples/**}", tests: [`${harness}/dev/docs/*`, "**/examples.*"] },
   { changed: "{package*.json,.toolchain/build*}", tests: [`${harness}/dev/{package,peers}.*`] }
 ]
@@ -45,9 +52,9 @@ export const subjects: ReadonlyArray<Subject> = [
 export const isTestIn = (file: string, patterns: ReadonlyArray<string>): boolean =>
   patterns.some((pattern) => matchesGlob(file, `${pattern}.test.ts`))
 
-/** An area is a folder or file directly in the harness, its engine or its `dev`, or in a top-level directory. */
+/** An area is a folder or file directly in the harness, its `modes` or its `dev`, or in a top-level directory. */
 const areaOf = (path: string): string | undefined =>
-  /^(?:properties\/harness\/(?:engine\/|dev\/)?|[^/]+\/)[^/.]+/.exec(path)?.[0]
+  /^(?:properties\/harness\/(?:modes\/|dev\/)?|properties\/kubernetes\/|[^/]+\/)[^/.]+/.exec(path)?.[0]
 
 /** Returns a function that says why a test file would run after these paths have changed. */
 export const reasonsAfter = (changed: ReadonlyArray<string>): ((file: string) => TestFile["reason"]) => {

@@ -24,6 +24,7 @@ interface Rows {
 }
 
 const harness = "properties/harness"
+const kubernetes = "properties/kubernetes"
 
 const table: ReadonlyArray<Rows> = [
   // The suites and the simulations only compute. They must set no time limit, because CI may leave them without a core
@@ -32,16 +33,17 @@ const table: ReadonlyArray<Rows> = [
     tier: "suites",
     files: [
       `${harness}/dev/strength/simulated-suite.integration`,
-      `${harness}/{engine/campaign/situations,dev/strength/{premises,suites/*}}`,
-      `${harness}/{cases/{api-server,control-plane},engine/suite/variation}`
+      `${harness}/{search/campaign/situations,dev/strength/{premises,suites/*}}`,
+      "properties/cases/{api-server,control-plane}",
+      `${harness}/suite/variation`
     ]
   },
   {
     tier: "simulations",
     files: [
       `${harness}/dev/strength/{generic-delays,lazy-components,trace-mutation,trace-mutation/recorded}.integration`,
-      `${harness}/engine/generators/*.integration`,
-      "properties/kubelet/waits.integration"
+      `${harness}/generate/*.integration`,
+      `${kubernetes}/kubelet/waits.integration`
     ]
   },
   // Kubernetes' own components, and other programs in the place of a simulated component.
@@ -50,19 +52,19 @@ const table: ReadonlyArray<Rows> = [
     files: [
       `${harness}/external/{adapters/adapters,confirm/confirm}.integration`,
       `${harness}/dev/docs/go-*.integration`,
-      `${harness}/{component,falsify,store,dev/fidelity,dev/strength}/**/*.integration`,
+      `${harness}/{modes/{component,store},search,dev/fidelity,dev/strength}/**/*.integration`,
       `${harness}/external/{adapters,real-etcd,virtual-time}/**/*.integration`,
       "properties/known-defects.integration"
     ]
   },
   // Users' controllers, kubectl and other clients of a served cluster.
-  { tier: "controllers", files: [`${harness}/{controller,serve,external,judge}/**/*.integration`] },
+  { tier: "controllers", files: [`${harness}/{modes/{controller,serve,judge},external}/**/*.integration`] },
   // Helm, Flux and the other tools that render manifests.
   {
     tier: "applications",
     files: [
-      `${harness}/{dev/claims,engine/report/agreement}.integration`,
-      `${harness}/{manifests,engine}/**/*.integration`
+      `${harness}/{dev/claims,report/agreement}.integration`,
+      `${harness}/{scenario,!(cli|dev|spec)/**/*}.integration`
     ]
   },
   // The installed package, the manual's commands and the pages in a browser.
@@ -70,31 +72,32 @@ const table: ReadonlyArray<Rows> = [
   {
     tier: "simulations",
     files: [
-      `${harness}/engine/{bugs/catalogue,generators,generators/corpus}`,
-      `${harness}/engine/{search,search/composition}`,
-      `${harness}/engine/run/{regressions,event-triggers,simulator-version,focused,request-faults,traffic}`,
-      `${harness}/engine/run/{pod-placement,livelock,free-volumes}`,
-      `${harness}/engine/check/conformance/*`,
+      `${harness}/{bugs/catalogue,generate,generate/corpus}`,
+      `${harness}/model-check/{explore,explore/composition}`,
+      `${harness}/run/{regressions,event-triggers,simulator-version,focused,request-faults,traffic}`,
+      `${harness}/run/{pod-placement,livelock,free-volumes}`,
+      `${harness}/checks/conformance/*`,
       `${harness}/dev/fidelity/*`,
       `${harness}/dev/strength/{allowances/play,blame,bug-search,near-misses,rule-mutation}`,
       `${harness}/dev/strength/campaign/probes`,
-      `${harness}/judge/{check,history/linearizability,read/parsers}`,
-      `${harness}/judge/check/{audit,removal,unfinished,zero-values,false-alarms,namespace}`,
-      `${harness}/manifests/{forecast/comparison,search/*}`,
-      `${harness}/model-check/simulation/*`,
+      `${harness}/{modes/judge/{check,history/linearizability},recordings/read/parsers}`,
+      `${harness}/modes/judge/check/{audit,removal,unfinished,zero-values,false-alarms,namespace}`,
+      `${harness}/{modes/manifests/forecast/comparison,model-check/workloads/*}`,
+      `${harness}/modes/model-check/simulation/*`,
       `${harness}/spec/*-{vectors,paths,arrows}`,
-      "properties/{epoch,known-defects,late-repairs,mutated-recordings,recorded-only,witnesses,etcd}",
-      "properties/cluster/{quiescence,machine-loss,linearizability/*}",
-      "properties/{controllers/*/{component,planted},known-defects/fixed-defects}",
+      "properties/{tests/{epoch,late-repairs,mutated-recordings,witnesses},known-defects,known-defects/fixed-defects}",
+      `${kubernetes}/cluster/{quiescence,machine-loss,linearizability/*}`,
+      `${kubernetes}/{recorded-only,etcd,controllers/*/{component,planted}}`,
       "properties/framework/{property,required-events,specification/watch,specification/checks,history/running-clocks}",
-      "properties/framework/{specification/slow-starts,history/retry-bucket}",
-      "properties/kubelet/{allowances,behaviour,waits}",
-      "properties/{node-network/network-policy,scheduler/eventually-runs}",
-      "properties/controllers/{deployment,deployment/long-name,disruption/live-read,endpoint-slice/lost-slices,timed}",
-      "properties/{controllers/stateful-set/stuck-rollback,cloud-controller-manager/checks,cloud-provider/balancers}",
-      "properties/{cluster/large,cluster/level-triggered,etcd/refinement,framework/history/client-views}",
-      "properties/kubelet/{real-manifests,wrong-behaviours}",
-      `${harness}/engine/{check/guard-descriptions,check/liveness,generators/openb,run/abstract-store,run/open-kinds}`,
+      "properties/framework/{specification/slow-starts,history/retry-bucket,history/client-views}",
+      `${kubernetes}/kubelet/{allowances,behaviour,waits}`,
+      `${kubernetes}/{node-network/network-policy,scheduler/eventually-runs}`,
+      `${kubernetes}/controllers/{deployment,deployment/long-name,disruption/live-read,timed}`,
+      `${kubernetes}/controllers/{endpoint-slice/lost-slices,stateful-set/stuck-rollback}`,
+      `${kubernetes}/{cloud-controller-manager/checks,cloud-provider/balancers}`,
+      `${kubernetes}/{cluster/large,cluster/level-triggered,etcd/refinement}`,
+      `${kubernetes}/kubelet/{real-manifests,wrong-behaviours}`,
+      `${harness}/{checks/guard-descriptions,checks/liveness,generate/openb,run/abstract-store,run/open-kinds}`,
       `${harness}/dev/differential/{missing-facts,same-ties}`,
       "impl/{controller-manager/root-ca-publisher,controllers/cron-job,controllers/endpoint-slice/core-endpoints}"
     ]
@@ -104,22 +107,22 @@ const table: ReadonlyArray<Rows> = [
   {
     tier: "commands",
     files: [
-      `${harness}/cli/{*,library/**/*}`,
-      `${harness}/{component,controller,falsify,serve,store,model-check}/*`,
-      `${harness}/manifests/{application,application/*,forecast/**/*,scenario,snapshot/read,sweep,values/*}`,
-      `${harness}/manifests/{fidelity,guesses,kubernetes-release,kubectl/*,run-scenario/*}`,
-      `${harness}/judge/{evidence,history/judge,read/limits,record/*}`,
-      `${harness}/judge/check/{cluster-release,coverage,inputs}`,
-      `${harness}/falsify/recordings/*`,
+      `${harness}/{cli/*,library/**/*}`,
+      `${harness}/modes/{component,controller,serve,store,model-check,scenario}/*`,
+      `${harness}/modes/manifests/{*,forecast/**/*,values/*}`,
+      `${harness}/{manifests/{application/*,kubernetes-release,snapshot/read},scenario,scenario/kubectl/*}`,
+      `${harness}/{modes/judge/{evidence,history/judge,record/*},recordings/read/limits}`,
+      `${harness}/modes/judge/check/{cluster-release,coverage,inputs}`,
+      `${harness}/search/{*,{campaign,guided,known-defects,report,results}/**/*}`,
       `${harness}/spec/{spec,site}`,
       `${harness}/external/{server,go}/*`,
       `${harness}/dev/{claims,compatibility}`,
-      `${harness}/engine/{campaign,files,mode,pages,processes,report,secrets}/**/*`,
-      `${harness}/engine/{run,search/scopes}`,
+      `${harness}/{modes/{campaign,crash-each-write},files,options,processes,report,saved,secrets}/**/*`,
+      `${harness}/{run,model-check/explore/scopes}`,
       "impl/{client/events,http/logs,http/protobuf/encode,sim/determinism}",
       `${harness}/cli/commands/show/export`,
       "properties/framework/expectations/cel",
-      "properties/{library,api-server/answers,api-server/mutations}"
+      "properties/{library,kubernetes/api-server/{answers,mutations}}"
     ]
   },
   { tier: "quick", files: ["**/*", ".toolchain/*"] }

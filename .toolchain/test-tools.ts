@@ -42,17 +42,17 @@ const ofImport: Readonly<Record<string, ReadonlyArray<string>>> = {
   "go.ts": ["operator"]
 }
 
-const wholeCluster = `${harness}/{component/suite,external/confirm/confirm,falsify/on-kubernetes/search}`
+const wholeCluster = `${harness}/{modes/component/suite,external/confirm/confirm,search/on-kubernetes/search}`
 const shortCampaigns = `${harness}/external/adapters/adapters`
 
 /** By adapter: the integration tests that build it. A test that is missing here still passes, but delays the gate. */
 const ofAdapter: Readonly<Record<string, ReadonlyArray<string>>> = {
-  scheduler: [wholeCluster, shortCampaigns, `${harness}/component/fields`],
-  "controller-manager": [wholeCluster, shortCampaigns, `${harness}/component/defects`],
+  scheduler: [wholeCluster, shortCampaigns, `${harness}/modes/component/fields`],
+  "controller-manager": [wholeCluster, shortCampaigns, `${harness}/modes/component/defects`],
   kubelet: [wholeCluster, `${harness}/external/adapters/kubelet`],
   "kube-proxy": [wholeCluster, shortCampaigns],
   "cloud-controller-manager": [wholeCluster, shortCampaigns],
-  etcd: [wholeCluster, `${harness}/{store,external/real-etcd}/run`]
+  etcd: [wholeCluster, `${harness}/{modes/store,external/real-etcd}/run`]
 }
 
 export const toolsFor = (file: string, tier: Tier): ReadonlyArray<string> => {

@@ -1,9 +1,9 @@
 /** Plays the scenario of each known defect on the simulator. Its last assertion is the defect's symptom. */
 import { readdirSync, rmSync } from "node:fs"
 import { expect, it, onTestFinished } from "vitest"
-import { playScenario } from "#properties/harness/manifests/run-scenario/play.ts"
-import { OutputDirectory } from "#properties/harness/engine/report/output-directory.ts"
-import { readScenario } from "#properties/harness/manifests/scenario.ts"
+import { playScenario } from "#harness/modes/scenario/play.ts"
+import { OutputDirectory } from "#harness/report/output-directory.ts"
+import { readScenario } from "#harness/scenario.ts"
 import { knownDefects } from "#properties/known-defects.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
 

@@ -1,7 +1,7 @@
 /** Importing the library leaves the user's process as it was. */
 import { execFileSync } from "node:child_process"
 import { expect, it } from "vitest"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 const script = `
 import { AsyncLocalStorage } from "node:async_hooks"

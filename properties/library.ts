@@ -1,31 +1,31 @@
 /** The entry point of `import … from "plimsoll"`. docs/reference/library.md describes it. */
-import { completeTrace } from "#properties/harness/judge/complete-trace.ts"
-import { properties as all } from "#properties/all.ts"
-import type { Given, Judged } from "#properties/harness/judge/check.ts"
-import type { Conclusion } from "#properties/harness/judge/evidence.ts"
-import type { CheckOptions, CheckResult } from "#properties/harness/cli/library/campaign-test.ts"
-import type { ScenarioOptions, ScenarioResult } from "#properties/harness/cli/library/scenario-test.ts"
-import type { ClusterOptions, TestCluster } from "#properties/harness/cli/library/test-cluster.ts"
-import type { ScenarioObject } from "#properties/harness/manifests/scenario/schema.ts"
-import type { SessionVerdict } from "#properties/harness/external/server/verdict.ts"
-import * as option from "#properties/harness/cli/library/options.ts"
-import { shareLibrary } from "#properties/harness/engine/mode/shared-library.ts"
+import { completeTrace } from "#harness/modes/judge/complete-trace.ts"
+import { properties as all } from "#properties/kubernetes/all.ts"
+import type { Given, Judged } from "#harness/modes/judge/check.ts"
+import type { Conclusion } from "#harness/modes/judge/evidence.ts"
+import type { CheckOptions, CheckResult } from "#harness/library/campaign-test.ts"
+import type { ScenarioOptions, ScenarioResult } from "#harness/library/scenario-test.ts"
+import type { ClusterOptions, TestCluster } from "#harness/library/test-cluster.ts"
+import type { ScenarioObject } from "#harness/scenario/schema.ts"
+import type { SessionVerdict } from "#harness/external/server/verdict.ts"
+import * as option from "#harness/library/options.ts"
+import { shareLibrary } from "#harness/options/shared-library.ts"
 import type { Property } from "#properties/framework/property.ts"
 
-export { fault, inputOf, runInput, topology, workload } from "#properties/harness/cli/library/arbitraries.ts"
-export { holds } from "#properties/harness/cli/library/holds.ts"
-export { Inconclusive, Violated } from "#properties/harness/cli/library/verdict-errors.ts"
-export type { Finding, Reason } from "#properties/harness/cli/library/verdict-errors.ts"
+export { fault, inputOf, runInput, topology, workload } from "#harness/library/arbitraries.ts"
+export { holds } from "#harness/library/holds.ts"
+export { Inconclusive, Violated } from "#harness/library/verdict-errors.ts"
+export type { Finding, Reason } from "#harness/library/verdict-errors.ts"
 export type { Fault } from "#model/events/faults.ts"
 export type { Operation } from "#model/events/operations.ts"
-export type { Failure } from "#properties/harness/engine/shrink.ts"
-export type { RunInput, Topology } from "#properties/harness/engine/generators/run-input.ts"
-export type { Verdict } from "#properties/harness/judge/check/verdict.ts"
+export type { Failure } from "#harness/shrink.ts"
+export type { RunInput, Topology } from "#harness/generate/run-input.ts"
+export type { Verdict } from "#harness/modes/judge/check/verdict.ts"
 export { afterFault, clockSkew, recentFault } from "#properties/framework/exemptions.ts"
 export type { ReadHistory as History } from "#properties/framework/history.ts"
 export type { Version, View } from "#properties/framework/history/versioned.ts"
 export type { ObjectRef } from "#properties/framework/object-ref.ts"
-export { always, eventually, leadsTo, sometimes } from "#properties/harness/engine/callbacks/constructors.ts"
+export { always, eventually, leadsTo, sometimes } from "#harness/checks/callbacks/constructors.ts"
 export { violation } from "#properties/framework/property.ts"
 export type {
   Always, Checked, Context, Each, EventContext, Eventually, Exemption, LeadsTo, Obligation, Property, Sometimes,
@@ -45,7 +45,7 @@ export type { CheckOptions, CheckResult }
  * of the given properties never applied.
  */
 export const check = async (options: CheckOptions = {}): Promise<CheckResult> =>
-  (await import("#properties/harness/cli/library/campaign-test.ts")).testCampaign(options)
+  (await import("#harness/library/campaign-test.ts")).testCampaign(options)
 
 export type JudgeOptions = Omit<Given, "onProgress" | "completeTrace">
 export type JudgeResult = Conclusion & Judged
@@ -70,7 +70,7 @@ export const judge = async (
   option.validateValue("judge()", "the first argument", files, option.either(option.text, option.texts))
   option.validateOptions("judge()", options, judgeOptions)
   const [{ judgeFiles }, { conclusionOf }] = await Promise.all([
-    import("#properties/harness/judge/check.ts"), import("#properties/harness/judge/evidence.ts")])
+    import("#harness/modes/judge/check.ts"), import("#harness/modes/judge/evidence.ts")])
   const judged = await judgeFiles([files].flat(), { ...options, completeTrace })
   return { ...conclusionOf(judged, options), ...judged }
 }
@@ -84,10 +84,10 @@ export type { ScenarioObject, ScenarioOptions, ScenarioResult }
 export const scenario = async (
   given: string | URL | ScenarioObject, options: ScenarioOptions = {}
 ): Promise<ScenarioResult> =>
-  (await import("#properties/harness/cli/library/scenario-test.ts")).testScenario(given, options)
+  (await import("#harness/library/scenario-test.ts")).testScenario(given, options)
 
 export type { ClusterOptions, SessionVerdict, TestCluster }
 
 /** Starts a cluster as `plimsoll serve` does. Rejects if an option or a manifest is invalid. */
 export const cluster = async (options: ClusterOptions = {}): Promise<TestCluster> =>
-  (await import("#properties/harness/cli/library/test-cluster.ts")).startCluster(options)
+  (await import("#harness/library/test-cluster.ts")).startCluster(options)

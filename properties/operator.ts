@@ -1,6 +1,6 @@
 /**
  * The properties of a controller that runs as a real process. They compare trials with each other, or need the process,
- * so properties/harness/controller/trials/ decides them and records a violation as an event. A replay reports it again.
+ * so harness/modes/controller/trials/ decides them and records a violation as an event. A replay reports it again.
  */
 import { replaceable } from "#model/events/replaceable.ts"
 import { always, type Property } from "#properties/framework/property.ts"

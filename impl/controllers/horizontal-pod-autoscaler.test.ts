@@ -10,8 +10,8 @@ import {
   defaultHorizontalPodAutoscaler, validateHorizontalPodAutoscaler
 } from "#model/objects/horizontal-pod-autoscaler.ts"
 import { timeOf } from "#model/objects/time.ts"
-import { properties } from "#properties/all.ts"
-import { Monitors } from "#properties/harness/engine/check/monitors.ts"
+import { properties } from "#properties/kubernetes/all.ts"
+import { Monitors } from "#harness/checks/monitors.ts"
 
 it("scales a Deployment up with its load, and down after the stabilization window", () => {
   const lines: Array<any> = []

@@ -3,7 +3,7 @@
  * a VolumeAttachment.
  *
  * States: absent, attaching, attached, terminating, removed (initial: absent).
- * Time:   none; properties/storage/ bounds how long an unneeded volume may stay attached.
+ * Time:   none; properties/kubernetes/storage/ bounds how long an unneeded volume may stay attached.
  * Errors: a failed attachment is kept, reports its error, and is retried.
  * Source: storage/v1 VolumeAttachment; pkg/controller/volume/attachdetach, v1.36.
  */

@@ -7,7 +7,7 @@
  * the triggering actor: the actor itself, or its neighbour ("container-runtime" at an event of "kubelet").
  *
  * Each kind has its schema in faults/, its effect in impl/sim/faults/, its generator and shrinker in
- * properties/harness/engine/generators/faults/, and a row in each table; a missing row is a type error. A field that
+ * properties/harness/generate/faults/, and a row in each table; a missing row is a type error. A field that
  * names a machine or a process is called `machine`, `process`, `backend`, `from` or `to`.
  */
 import { Schema } from "effect"

@@ -3,7 +3,7 @@
  * replaces the time `at_ms`.
  *
  * Each kind has its schema in operations/, its generator, executor and shrinker in
- * properties/harness/engine/generators/operations/, and a row in each table; a missing row is a type error. `name`
+ * properties/harness/generate/operations/, and a row in each table; a missing row is a type error. `name`
  * is the name of the object, and `node` a worker that must exist.
  */
 import { Schema } from "effect"

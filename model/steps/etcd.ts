@@ -1,4 +1,4 @@
-/** The steps of etcd, as far as the API server relies on them. The properties `store.*` are in properties/etcd/. */
+/** The steps of etcd, as far as the API server relies on them. properties/kubernetes/etcd/ checks them. */
 import { defineSteps } from "#model/steps/define.ts"
 
 export const etcdSteps = defineSteps({

@@ -2,7 +2,7 @@
  * Node-local volumes: directories on the node's disk, and files that the kubelet writes. Part of model/storage.ts.
  *
  * States: directory: absent, there. files: unread, read (initial: absent, unread).
- * Time:   none; properties/storage/local.ts bounds how soon the files follow their objects.
+ * Time:   none; properties/kubernetes/storage/local.ts bounds how soon the files follow their objects.
  * Errors: none of their own.
  * Source: kubernetes.io, "Volumes": emptyDir, hostPath, configMap, secret, downwardAPI, projected; pkg/volume, v1.36.
  */

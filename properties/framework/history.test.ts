@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest"
 import type { Event, Line } from "#model/events.ts"
 import { committed, History } from "#properties/framework/history.ts"
-import { Forced } from "#properties/kubelet/forced.ts"
+import { Forced } from "#properties/kubernetes/kubelet/forced.ts"
 
 const line = (seq: number, event: object, actor = "etcd", entity = "u"): Line =>
   ({ seq, at_ms: 10 * seq, clock_ms: 10 * seq, actor, chart: "", entity, event: event as Event, state: "" })

@@ -1,9 +1,9 @@
 /** An obligation refers to the event at which its premise became true. */
 import { expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
-import { properties } from "#properties/all.ts"
-import { generateWholeRun } from "#properties/harness/engine/generators.ts"
-import { run } from "#properties/harness/engine/run.ts"
+import { properties } from "#properties/kubernetes/all.ts"
+import { generateWholeRun } from "#harness/generate.ts"
+import { run } from "#harness/run.ts"
 import { isChange, History } from "#properties/framework/history.ts"
 import type { LeadsTo, Obligation } from "#properties/framework/property.ts"
 

@@ -1,6 +1,6 @@
 /** Before 1.37, every event of a HorizontalPodAutoscaler enqueues it through a rate limiter that waits one period. */
 import { syncPeriod_ms } from "#model/limits/controllers/horizontal-pod-autoscaler.ts"
-import { allowed_ms, waited_ms } from "#properties/controllers/horizontal-pod-autoscaler/changes.ts"
+import { allowed_ms, waited_ms } from "#properties/kubernetes/controllers/horizontal-pod-autoscaler/changes.ts"
 import type { History } from "#properties/framework/history.ts"
 import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
 

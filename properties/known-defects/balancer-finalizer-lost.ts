@@ -4,7 +4,7 @@
  * the new load balancer has no protection, and stays for good if the controller restarts during the Service's deletion.
  */
 import { hasFinalizer, isBalanced } from "#model/controllers/service.ts"
-import { cloudManager } from "#properties/cloud-controller-manager/component.ts"
+import { cloudManager } from "#properties/kubernetes/cloud-controller-manager/component.ts"
 import type { History } from "#properties/framework/history.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
-import { Monitors } from "#properties/harness/engine/check/monitors.ts"
-import { properties } from "#properties/pod.ts"
+import { Monitors } from "#harness/checks/monitors.ts"
+import { properties } from "#properties/kubernetes/pod.ts"
 import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 const key = "/registry/pods/shop/web"

@@ -5,10 +5,10 @@
 import type { Pod } from "#model/objects/pod.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/framework/history.ts"
-import { statusesOf } from "#properties/kubelet/facts.ts"
-import { mayNeverAnswerHook } from "#properties/kubelet/programs.ts"
-import { Runs } from "#properties/kubelet/runs.ts"
-import { respondersOf } from "#properties/kubelet/waits/hooks.ts"
+import { statusesOf } from "#properties/kubernetes/kubelet/facts.ts"
+import { mayNeverAnswerHook } from "#properties/kubernetes/kubelet/programs.ts"
+import { Runs } from "#properties/kubernetes/kubelet/runs.ts"
+import { respondersOf } from "#properties/kubernetes/kubelet/waits/hooks.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 
 /** True if a container has started, its hook may never get a response, and the kubelet has not reported it. */

@@ -1,7 +1,7 @@
 /** A sync that finds the claim of a scaled-down pod ends without a retry, and the claim's removal triggers no sync. */
-import { claimKeys } from "#properties/controllers/stateful-set/claims.ts"
-import { nameOf, startOf, type StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
-import { stuckRollbackPod } from "#properties/controllers/stateful-set/stuck-rollback.ts"
+import { claimKeys } from "#properties/kubernetes/controllers/stateful-set/claims.ts"
+import { nameOf, startOf, type StatefulSet } from "#properties/kubernetes/controllers/stateful-set/pods.ts"
+import { stuckRollbackPod } from "#properties/kubernetes/controllers/stateful-set/stuck-rollback.ts"
 import type { History } from "#properties/framework/history.ts"
 import { viewsSinceLastSync } from "#properties/known-defects/causes/last-sync.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"

@@ -8,8 +8,8 @@ import type { ContainerStatus } from "#model/objects/pod.ts"
 import { isOver } from "#model/objects/pod/phase.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
-import { isRealKubelet } from "#properties/kubelet/facts.ts"
-import { Runs } from "#properties/kubelet/runs.ts"
+import { isRealKubelet } from "#properties/kubernetes/kubelet/facts.ts"
+import { Runs } from "#properties/kubernetes/kubelet/runs.ts"
 
 const outlivedSuccessor = (runs: Runs, { containerID, lastState, state }: ContainerStatus): boolean => {
   const reported = runs.get(containerID ?? "")

@@ -3,8 +3,8 @@
  * its Node ends the disruption, the other zones keep the rate 0 until their own state changes.
  */
 import type { Line } from "#model/events.ts"
-import { labelledZone } from "#properties/controllers/node-lifecycle/committed-nodes.ts"
-import { Zones } from "#properties/controllers/node-lifecycle/zones.ts"
+import { labelledZone } from "#properties/kubernetes/controllers/node-lifecycle/committed-nodes.ts"
+import { Zones } from "#properties/kubernetes/controllers/node-lifecycle/zones.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import type { Moment } from "#properties/framework/history/versioned.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"

@@ -1,6 +1,6 @@
 /** After AlreadyExists Kubernetes reads the Job without its namespace, which fails, and then backs off. */
 import { keyOf } from "#model/kinds.ts"
-import { dueTime_ms, openSince_ms } from "#properties/controllers/cron-job/schedule.ts"
+import { dueTime_ms, openSince_ms } from "#properties/kubernetes/controllers/cron-job/schedule.ts"
 import type { History } from "#properties/framework/history.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 

@@ -7,7 +7,7 @@ import { millisOf } from "#model/objects/time.ts"
 import { uniqueNameOf } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/framework/history.ts"
 import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
-import { volumeAt } from "#properties/storage/attachments.ts"
+import { volumeAt } from "#properties/kubernetes/storage/attachments.ts"
 
 /**
  * True if an external controller created an attachment of the volume beside one that it takes for uncertain: the driver

@@ -4,7 +4,7 @@
  * could be running, but asks that only when it sends the status. So if they have stopped by then, it writes both.
  */
 import { committed, type History } from "#properties/framework/history.ts"
-import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { Kubelets } from "#properties/kubernetes/kubelet/kubelets.ts"
 import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
 
 const endingReasons: ReadonlyArray<string | undefined> = ["Terminated", "Evicted", "Preempting"]

@@ -3,7 +3,7 @@
  * directly, and ignore its error. So the node has no rules until a Service or a slice changes, or for an hour.
  */
 import type { History } from "#properties/framework/history.ts"
-import { ProxyTables } from "#properties/kube-proxy/tables.ts"
+import { ProxyTables } from "#properties/kubernetes/kube-proxy/tables.ts"
 import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
 
 const cause = ({ objects }: Finding, history: History): boolean => {

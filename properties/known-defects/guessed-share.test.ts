@@ -3,7 +3,7 @@ import { expect, it } from "vitest"
 import { sizesOf } from "#model/controllers/deployment/sizes.ts"
 import { isExcessiveShare } from "#properties/known-defects/guessed-share.ts"
 import { objectOf } from "#properties/testing/outcomes.ts"
-import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
+import { drawValues } from "#harness/generate/draw-values.ts"
 
 const upTo = (max) => fc.integer({ min: 1, max })
 const template = (image) => ({ metadata: { labels: {} }, spec: { containers: [{ name: "main", image }] } })

@@ -6,7 +6,7 @@
 import { annotationOf, isActive, sum, surgeOf } from "#model/controllers/deployment/sets.ts"
 import type { View } from "#model/controllers/deployment/view.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
-import { deploymentController } from "#properties/controllers/deployment/component.ts"
+import { deploymentController } from "#properties/kubernetes/controllers/deployment/component.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
 

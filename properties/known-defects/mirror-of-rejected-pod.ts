@@ -5,9 +5,9 @@
  */
 import { isMirror } from "#model/objects/pod/static.ts"
 import type { History } from "#properties/framework/history.ts"
-import { isRealKubelet } from "#properties/kubelet/facts.ts"
-import { Kubelets } from "#properties/kubelet/kubelets.ts"
-import { Manifests } from "#properties/kubelet/manifests.ts"
+import { isRealKubelet } from "#properties/kubernetes/kubelet/facts.ts"
+import { Kubelets } from "#properties/kubernetes/kubelet/kubelets.ts"
+import { Manifests } from "#properties/kubernetes/kubelet/manifests.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 
 const cause = (finding: Finding, history: History): boolean => {

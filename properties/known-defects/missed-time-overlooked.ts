@@ -5,7 +5,7 @@
 import type { CronJob } from "#model/objects/cron-job.ts"
 import { type Schedule, scheduleOf } from "#model/objects/cron-schedule.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { openSince_ms } from "#properties/controllers/cron-job/schedule.ts"
+import { openSince_ms } from "#properties/kubernetes/controllers/cron-job/schedule.ts"
 import type { History } from "#properties/framework/history.ts"
 import { caughtUp_ms, sync_ms, unable_max_ms } from "#properties/framework/history/bounds.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"

@@ -1,6 +1,6 @@
 /**
  * kube-scheduler requeues the pods that wait for devices when a ResourceClaim loses its allocation, but not when it is
- * deleted. properties/scheduler/devices/waits.ts finds the cause, and allows a delay until the periodic flush.
+ * deleted. kubernetes/scheduler/devices/waits.ts finds the cause, and allows a delay until the periodic flush.
  */
 import type { KnownDefect } from "#properties/framework/property/known-defect.ts"
 

@@ -5,7 +5,7 @@
  * cycle ends only if a sync still finds the terminating pod, which it rarely does if no node takes the pod.
  */
 import { keyOf } from "#model/kinds.ts"
-import { RefusedStatuses } from "#properties/controllers/stateful-set/refused-statuses.ts"
+import { RefusedStatuses } from "#properties/kubernetes/controllers/stateful-set/refused-statuses.ts"
 import type { History } from "#properties/framework/history.ts"
 import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
 

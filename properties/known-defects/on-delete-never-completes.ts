@@ -1,6 +1,6 @@
 /** Before 1.37, completeRollingUpdate returns at once for a StatefulSet whose strategy is not RollingUpdate. */
-import type { StatefulSet } from "#properties/controllers/stateful-set/pods.ts"
-import { hasLost } from "#properties/controllers/stateful-set/updates.ts"
+import type { StatefulSet } from "#properties/kubernetes/controllers/stateful-set/pods.ts"
+import { hasLost } from "#properties/kubernetes/controllers/stateful-set/updates.ts"
 import type { History } from "#properties/framework/history.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 

@@ -3,8 +3,8 @@
  * containers of a pod that was removed meanwhile only in its next housekeeping, so they lose their volumes first.
  */
 import type { History } from "#properties/framework/history.ts"
-import { isRealKubelet } from "#properties/kubelet/facts.ts"
-import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { isRealKubelet } from "#properties/kubernetes/kubelet/facts.ts"
+import { Kubelets } from "#properties/kubernetes/kubelet/kubelets.ts"
 import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
 
 const cause = ({ line }: Finding, history: History): boolean => {

@@ -3,8 +3,8 @@
  * the kubelet is down, the new pod starts at once, and the old one is stopped later, as an orphan.
  */
 import type { History } from "#properties/framework/history.ts"
-import { isRealKubelet, machineOf, podKey } from "#properties/kubelet/facts.ts"
-import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { isRealKubelet, machineOf, podKey } from "#properties/kubernetes/kubelet/facts.ts"
+import { Kubelets } from "#properties/kubernetes/kubelet/kubelets.ts"
 import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
 
 const cause = ({ line }: Finding, history: History): boolean => {

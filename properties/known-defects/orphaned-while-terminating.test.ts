@@ -9,7 +9,7 @@ import {
   container,
   remove,
   workload
-} from "#properties/harness/engine/generators/sessions/steps.ts"
+} from "#harness/generate/sessions/steps.ts"
 import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { checkRun, objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 

@@ -5,8 +5,8 @@
  */
 import { containersOf } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/framework/history.ts"
-import { statusesOf } from "#properties/kubelet/facts.ts"
-import { Runs } from "#properties/kubelet/runs.ts"
+import { statusesOf } from "#properties/kubernetes/kubelet/facts.ts"
+import { Runs } from "#properties/kubernetes/kubelet/runs.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 
 const gracePeriod_ms = 10_000

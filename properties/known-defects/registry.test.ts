@@ -1,11 +1,11 @@
 import { globSync, readFileSync } from "node:fs"
 import { basename } from "node:path"
 import { expect, it } from "vitest"
-import { properties } from "#properties/all.ts"
+import { properties } from "#properties/kubernetes/all.ts"
 import { knownDefects } from "#properties/known-defects.ts"
 import { operatorProperties } from "#properties/operator.ts"
-import { recordedOnly } from "#properties/recorded-only.ts"
-import { externalOnly } from "#properties/replaced.ts"
+import { recordedOnly } from "#properties/kubernetes/recorded-only.ts"
+import { externalOnly } from "#properties/kubernetes/replaced.ts"
 import { canOccur } from "#properties/framework/property/known-defect.ts"
 
 it("each file of a known defect is registered under its name", () => {
@@ -22,7 +22,7 @@ it("each known defect breaks properties that exist", () => {
 it("no property imports a known defect", () => {
   const exclude = [
     "**/*.test.ts",
-    "properties/harness/**",
+    "properties/{cases,harness}/**",
     "properties/known-defects/**",
     "properties/known-defects.ts"
   ]

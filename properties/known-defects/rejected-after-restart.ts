@@ -4,7 +4,7 @@
  * and then computes the phase again from a copy of the pod that does not have that status yet.
  */
 import { committed, type History } from "#properties/framework/history.ts"
-import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { Kubelets } from "#properties/kubernetes/kubelet/kubelets.ts"
 import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
 
 const phaseProperties = ["pod.phase-monotonic", "kubelet.pod-status-follows-containers"]

@@ -3,7 +3,7 @@
  * maxSurge waits for the deletion of the failed pod, which has a back-off.
  */
 import { controllerOf } from "#model/controller.ts"
-import { isSurging } from "#properties/controllers/daemon-set/pods.ts"
+import { isSurging } from "#properties/kubernetes/controllers/daemon-set/pods.ts"
 import type { History } from "#properties/framework/history.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 

@@ -7,7 +7,7 @@
 import { controllerOf } from "#model/controller.ts"
 import { keyOf } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
-import { newestFirst, unusedRevisions } from "#properties/controller/revisions.ts"
+import { newestFirst, unusedRevisions } from "#properties/kubernetes/controller/revisions.ts"
 import type { History } from "#properties/framework/history.ts"
 import { viewsSinceLastSync } from "#properties/known-defects/causes/last-sync.ts"
 import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"

@@ -4,9 +4,9 @@
  */
 import { isOver } from "#model/objects/pod/phase.ts"
 import { committed, type History } from "#properties/framework/history.ts"
-import { Marked } from "#properties/controllers/pod-gc/collectable.ts"
-import { isRealKubelet } from "#properties/kubelet/facts.ts"
-import { Kubelets } from "#properties/kubelet/kubelets.ts"
+import { Marked } from "#properties/kubernetes/controllers/pod-gc/collectable.ts"
+import { isRealKubelet } from "#properties/kubernetes/kubelet/facts.ts"
+import { Kubelets } from "#properties/kubernetes/kubelet/kubelets.ts"
 import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
 
 const cause = ({ line }: Finding, history: History): boolean => {

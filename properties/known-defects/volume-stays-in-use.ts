@@ -5,8 +5,8 @@
 import { claimsOf } from "#model/objects/volume-constants.ts"
 import { isOver } from "#model/pod/phase.ts"
 import type { History } from "#properties/framework/history.ts"
-import { isRealKubelet } from "#properties/kubelet/facts.ts"
-import { Runs } from "#properties/kubelet/runs.ts"
+import { isRealKubelet } from "#properties/kubernetes/kubelet/facts.ts"
+import { Runs } from "#properties/kubernetes/kubelet/runs.ts"
 import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
 
 const cause = ({ objects }: Finding, history: History): boolean => {

@@ -4,7 +4,7 @@
  */
 import { initialTransition, transition, type AnyMachineSnapshot, type AnyStateMachine } from "xstate"
 import type { Line } from "#model/events.ts"
-import { CompiledChart, type Instance } from "#properties/harness/engine/check/conformance/compile.ts"
+import { CompiledChart, type Instance } from "#harness/checks/conformance/compile.ts"
 
 interface AnyEvent { readonly type: string }
 

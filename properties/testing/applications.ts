@@ -1,9 +1,9 @@
 /** Builds small applications, and runs them on two nodes with a short deadline. */
 import type { Script, Step } from "#model/events/steps.ts"
-import { type Application, prepare } from "#properties/harness/manifests/application/prepare.ts"
-import { runInputFor } from "#properties/harness/manifests/application/run-input.ts"
-import { type Outcome, runTrial, type TrialOptions } from "#properties/harness/manifests/application/trial.ts"
-import { parseManifests } from "#properties/harness/manifests/render.ts"
+import { type Application, prepare } from "#harness/manifests/application/prepare.ts"
+import { runInputFor } from "#harness/manifests/application/run-input.ts"
+import { type Outcome, runTrial, type TrialOptions } from "#harness/manifests/application/trial.ts"
+import { parseManifests } from "#harness/manifests/render.ts"
 
 type Objects = ReadonlyArray<object>
 

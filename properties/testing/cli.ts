@@ -4,9 +4,9 @@ import { mkdtempSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { format } from "node:util"
-import { escapeControls } from "#properties/harness/engine/report/terminal.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { shareLibrary } from "#properties/harness/engine/mode/shared-library.ts"
+import { escapeControls } from "#harness/report/terminal.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { shareLibrary } from "#harness/options/shared-library.ts"
 
 shareLibrary(() => import("#properties/library.ts"))
 
@@ -32,7 +32,7 @@ export const plimsoll = (...args: ReadonlyArray<string>): Ended => plimsollWith(
  * seconds for that. Use `plimsoll` for standard input, signals, `--help` and more than one job.
  */
 export const inProcess = async (...args: ReadonlyArray<string>): Promise<Ended> => {
-  const { runCommandLine } = await import("#properties/harness/cli/command-line.ts")
+  const { runCommandLine } = await import("#harness/cli/command-line.ts")
   const { error, log } = console
   const printed = { stdout: "", stderr: "" }
   const printTo = (stream: keyof typeof printed) => (...values: ReadonlyArray<unknown>): void =>

@@ -1,5 +1,5 @@
 /** Reads the JSON of a controller's check. */
-import type { CommonReport } from "#properties/harness/engine/report/json.ts"
+import type { CommonReport } from "#harness/report/json.ts"
 
 /** The JSON of a controller's check, in which each finding also has the data of its counterexample. */
 export const controllerJson = (stdout: string): object => {

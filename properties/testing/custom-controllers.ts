@@ -2,7 +2,7 @@
 import * as fc from "fast-check"
 import {
   ApiError, type Client, controllerReference, defineController, type OpenObject, type Requests, type Step
-} from "#properties/harness/cli/library/controller.ts"
+} from "#harness/library/controller.ts"
 
 export const apps = "apps.example.com"
 export interface App extends OpenObject {

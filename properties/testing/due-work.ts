@@ -3,10 +3,10 @@
  * work that nothing postpones.
  */
 import { managedByController } from "#model/objects/volume-constants.ts"
-import type { Case } from "#properties/harness/cases/case.ts"
-import { start_ms } from "#properties/harness/cases/setting.ts"
-import { decodeRunInput, type RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { inputOf as inputOfCases, withoutOutcomes } from "#properties/harness/engine/suite/input.ts"
+import type { Case } from "#properties/cases/case.ts"
+import { start_ms } from "#properties/cases/setting.ts"
+import { decodeRunInput, type RunInput } from "#harness/generate/run-input.ts"
+import { inputOf as inputOfCases, withoutOutcomes } from "#harness/suite/input.ts"
 
 interface Plan {
   /** They begin after a minute, one every second, unless they have a time. */

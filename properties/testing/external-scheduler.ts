@@ -1,7 +1,7 @@
 /** A written trace of an external scheduler, for tests of the properties that check one from the outside. */
-import { Monitors } from "#properties/harness/engine/check/monitors.ts"
+import { Monitors } from "#harness/checks/monitors.ts"
 import { noWatch } from "#properties/framework/history/clients.ts"
-import { propertiesOf } from "#properties/replaced.ts"
+import { propertiesOf } from "#properties/kubernetes/replaced.ts"
 import { Commits, type Given, lined } from "#properties/testing/history.ts"
 import { objectOf } from "#properties/testing/outcomes.ts"
 

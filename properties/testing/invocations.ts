@@ -5,8 +5,8 @@
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { cpSync } from "node:fs"
-import { verdictCommands } from "#properties/harness/cli/verdict-commands.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { verdictCommands } from "#harness/cli/verdict-commands.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { type Ended, inProcess, launcher, newDirectory } from "#properties/testing/cli.ts"
 
 export interface Invocation {

@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { gunzipSync } from "node:zlib"
-import { type Conclusion, conclusionOf } from "#properties/harness/judge/evidence.ts"
-import { type Given, type Judged, judgeFiles } from "#properties/harness/judge/check.ts"
+import { type Conclusion, conclusionOf } from "#harness/modes/judge/evidence.ts"
+import { type Given, type Judged, judgeFiles } from "#harness/modes/judge/check.ts"
 
 export class Scratch {
   readonly directory = mkdtempSync(join(tmpdir(), "plimsoll-judge-"))

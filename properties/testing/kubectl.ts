@@ -9,7 +9,7 @@ import type { Deployment } from "#model/objects/deployment.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
 import type { StatefulSet } from "#model/objects/stateful-set.ts"
-import type { EndStateTracker } from "#properties/harness/engine/run/end-state.ts"
+import type { EndStateTracker } from "#harness/run/end-state.ts"
 
 export interface Client {
   readonly seen: EndStateTracker

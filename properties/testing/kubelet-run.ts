@@ -1,10 +1,10 @@
 /** Small runs with one worker, which check all charts and properties. */
 import { expect } from "vitest"
 import type { Line } from "#model/events.ts"
-import { exemptedOf } from "#properties/harness/engine/check/cases.ts"
-import { judging } from "#properties/harness/engine/mode/checks.ts"
-import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { Run } from "#properties/harness/engine/run.ts"
+import { exemptedOf } from "#harness/checks/cases.ts"
+import { judging } from "#harness/options/checks.ts"
+import { decodeRunInput } from "#harness/generate/run-input.ts"
+import { Run } from "#harness/run.ts"
 
 interface KubeletRun {
   (type: string, resource?: string): ReadonlyArray<Line>

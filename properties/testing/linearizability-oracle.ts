@@ -2,8 +2,8 @@
  * For tests: histories of a correct store, histories with one corrupted response, and an oracle that tries every order.
  * It shares only the `Step` type with the search and its models.
  */
-import type { Operation } from "#properties/cluster/linearizability/any-model.ts"
-import type { Step } from "#properties/cluster/linearizability/transactions.ts"
+import type { Operation } from "#properties/kubernetes/cluster/linearizability/any-model.ts"
+import type { Step } from "#properties/kubernetes/cluster/linearizability/transactions.ts"
 
 export type Done = Omit<Operation, "what"> & { readonly steps: ReadonlyArray<Step> }
 export type Play = ReadonlyArray<Done>

@@ -2,7 +2,7 @@
 import { mkdtempSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { stringify } from "yaml"
-import type { CommonReport } from "#properties/harness/engine/report/json.ts"
+import type { CommonReport } from "#harness/report/json.ts"
 import { inProcess } from "#properties/testing/cli.ts"
 
 export const manifest = (apiVersion: string, kind: string, name: string, spec: object): object => ({

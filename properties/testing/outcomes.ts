@@ -2,13 +2,13 @@
 import type { Parts } from "#impl/cluster.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { timeOf } from "#model/objects/time.ts"
-import { properties } from "#properties/all.ts"
-import { Monitors } from "#properties/harness/engine/check/monitors.ts"
-import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { Run } from "#properties/harness/engine/run.ts"
+import { properties } from "#properties/kubernetes/all.ts"
+import { Monitors } from "#harness/checks/monitors.ts"
+import { decodeRunInput } from "#harness/generate/run-input.ts"
+import { Run } from "#harness/run.ts"
 import { externalActor, noWatch } from "#properties/framework/history/clients.ts"
 import type { Coverage } from "#properties/framework/history/coverage.ts"
-import { externalOnly } from "#properties/replaced.ts"
+import { externalOnly } from "#properties/kubernetes/replaced.ts"
 import { Commits, type Given, lined } from "#properties/testing/history.ts"
 
 /** The message of the first violation; otherwise the exemptions that applied, or "held", or "untested". */

@@ -1,7 +1,7 @@
 /** Finds the cases in which a component has work, so that a test of all components needs no input for each one. */
 import type { AnyComponent } from "#properties/framework/specification/component.ts"
-import type { Case, Suite } from "#properties/harness/cases/case.ts"
-import { suites, writtenCasesIn } from "#properties/harness/cases/suites.ts"
+import type { Case, Suite } from "#properties/cases/case.ts"
+import { suites, writtenCasesIn } from "#properties/cases/suites.ts"
 
 export interface OwnCase {
   readonly suite: Suite

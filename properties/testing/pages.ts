@@ -2,7 +2,7 @@
 import { gunzipSync } from "node:zlib"
 import type { Line } from "#model/events.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 /** Replays the saved input of a planted bug, and returns the file of its trace. */
 export const traceOfBug = async (id: string): Promise<string> => {

@@ -6,7 +6,7 @@ import { builtInKind, builtInResources } from "#model/kinds/catalogue.ts"
 import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"
 import type { Row } from "#model/objects/fields/row.ts"
 import { isChange } from "#properties/framework/history.ts"
-import { checkedWith } from "#properties/harness/spec/components.ts"
+import { checkedWith } from "#harness/spec/components.ts"
 
 type Fields = Readonly<Record<string, unknown>>
 

@@ -1,12 +1,12 @@
 /** Inputs for the properties whose premise is true in no run of the corpus and in no situation. */
-import { shortInput } from "#properties/harness/dev/strength/near-misses/near-miss.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { runInputFor } from "#properties/harness/manifests/application/run-input.ts"
+import { shortInput } from "#harness/dev/strength/near-misses/near-miss.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { runInputFor } from "#harness/manifests/application/run-input.ts"
 import { applicationOf, policy, service, workload } from "#properties/testing/applications.ts"
-import { etcdRig } from "#properties/harness/engine/generators/directed/etcd-rig.ts"
-import { Random } from "#properties/harness/engine/generators/directed/random.ts"
-import { after, remove } from "#properties/harness/engine/generators/sessions/steps.ts"
-import { createWorkload, setImage } from "#properties/harness/cases/components/shared/workloads.ts"
+import { etcdRig } from "#harness/generate/directed/etcd-rig.ts"
+import { Random } from "#harness/generate/directed/random.ts"
+import { after, remove } from "#harness/generate/sessions/steps.ts"
+import { createWorkload, setImage } from "#properties/cases/components/shared/workloads.ts"
 
 const widget = { name: "first", namespace: "default", resource: "widgets.example.com" }
 

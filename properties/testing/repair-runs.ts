@@ -1,7 +1,7 @@
 /** Written runs in which the components have work with a deadline, and do it in time. */
 import type { Line } from "#model/events.ts"
-import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { run } from "#properties/harness/engine/run.ts"
+import { decodeRunInput } from "#harness/generate/run-input.ts"
+import { run } from "#harness/run.ts"
 
 interface Plan {
   /** They begin after 20 s, one every 3 s, unless they have a time. */

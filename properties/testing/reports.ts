@@ -1,14 +1,14 @@
 /** Runs modes and reporters directly, for tests. */
-import type { ModeContext } from "#properties/harness/engine/mode/mode.ts"
-import { conclude } from "#properties/harness/engine/report/conclude.ts"
-import { OutputDirectory } from "#properties/harness/engine/report/output-directory.ts"
-import { Progress } from "#properties/harness/engine/report/progress.ts"
-import { type Concluded, findingOf, type Report } from "#properties/harness/engine/report/report.ts"
-import { uncoloured } from "#properties/harness/engine/report/terminal.ts"
-import { textOf } from "#properties/harness/engine/report/text.ts"
-import type { Summary } from "#properties/harness/engine/campaign/tally.ts"
-import { undecidedOf } from "#properties/harness/engine/campaign/mode/report.ts"
-import type { Verdict } from "#properties/harness/engine/report/outcome.ts"
+import type { ModeContext } from "#harness/options/mode.ts"
+import { conclude } from "#harness/report/conclude.ts"
+import { OutputDirectory } from "#harness/report/output-directory.ts"
+import { Progress } from "#harness/report/progress.ts"
+import { type Concluded, findingOf, type Report } from "#harness/report/report.ts"
+import { uncoloured } from "#harness/report/terminal.ts"
+import { textOf } from "#harness/report/text.ts"
+import type { Summary } from "#harness/search/tally.ts"
+import { undecidedOf } from "#harness/search/report.ts"
+import type { Verdict } from "#harness/report/outcome.ts"
 
 export const contextFor = (out: string, signal = new AbortController().signal): ModeContext => ({
   out: new OutputDirectory(out, "test"),

@@ -15,7 +15,7 @@ import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import { resources } from "#model/kinds.ts"
 import { requestTimeout_ms } from "#model/limits.ts"
-import { conditionOf, type EndState, EndStateTracker, type Stored } from "#properties/harness/engine/run/end-state.ts"
+import { conditionOf, type EndState, EndStateTracker, type Stored } from "#harness/run/end-state.ts"
 import { kubectl } from "#properties/testing/kubectl.ts"
 import type { Step } from "#properties/testing/recordings.ts"
 

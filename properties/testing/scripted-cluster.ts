@@ -5,8 +5,8 @@ import { build, type Topology } from "#impl/cluster.ts"
 import { charts } from "#model/cluster.ts"
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
-import { Conformance } from "#properties/harness/engine/check/conformance.ts"
-import { compile } from "#properties/harness/engine/check/conformance/compile.ts"
+import { Conformance } from "#harness/checks/conformance.ts"
+import { compile } from "#harness/checks/conformance/compile.ts"
 
 export type Api = Client["Service"]
 export interface Script {

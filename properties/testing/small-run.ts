@@ -1,6 +1,6 @@
 /** A written input for tests: the smallest cluster, with one ReplicaSet of two pods that is created after 5 s. */
 import type { Fault } from "#model/events/faults.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
 
 export const smallRun = (faults: ReadonlyArray<Fault>): RunInput => ({
   seed: 1, swarm: [], faults, choices: [], safety_ms: 80_000, core_ms: 0, healed_ms: 1_500_000,

@@ -2,7 +2,7 @@
 import { appendFileSync } from "node:fs"
 import { createServer, type ServerHttp2Stream } from "node:http2"
 import { join } from "node:path"
-import { methodOf } from "#properties/harness/external/real-etcd/api.ts"
+import { methodOf } from "#harness/external/real-etcd/api.ts"
 import { contains, Data, type KeyRange, type Version } from "#properties/testing/small-store/data.ts"
 import { formOf } from "#properties/testing/small-store/request-forms.ts"
 

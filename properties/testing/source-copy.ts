@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process"
 import { cpSync, existsSync } from "node:fs"
 import { join } from "node:path"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
 
 export const sourceCopy = (): string => {

@@ -3,7 +3,7 @@
  * test declares how it uses them, in `trust` (property/traits.ts). All other properties rely on committed objects, the
  * simulator, and clients, informers and queues, which are checked separately.
  */
-import { controllers } from "#properties/controllers.ts"
+import { controllers } from "#properties/kubernetes/controllers.ts"
 
 const ofFramework = ["sync.", "expectations."]
 const ofKubelet = ["kubelet.", "podWorker.", "podStatus.", "containerStatus.", "nodeStatus.", "probe.", "shortage.",

@@ -3,9 +3,9 @@
  * about 100 s, which is longer than the kubelet's deadlines. The event comes at 55 s.
  */
 import type { Awaited } from "#impl/kubelet/parts.ts"
-import { decodeRunInput, type RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { type Fields, patch, strategic } from "#properties/harness/engine/generators/sessions/steps.ts"
-import { withoutIdleComponents } from "#properties/harness/engine/generators/trimmed.ts"
+import { decodeRunInput, type RunInput } from "#harness/generate/run-input.ts"
+import { type Fields, patch, strategic } from "#harness/generate/sessions/steps.ts"
+import { withoutIdleComponents } from "#harness/generate/trimmed.ts"
 
 interface Row {
   readonly awaited: Awaited

@@ -1,5 +1,5 @@
 /** Finds the kinds of change that no case of a suite makes to a watched resource. */
-import type { Case } from "#properties/harness/cases/case.ts"
+import type { Case } from "#properties/cases/case.ts"
 
 const changes = ["add", "update", "deletion", "namesake", "expired watch"] as const
 type Change = (typeof changes)[number]

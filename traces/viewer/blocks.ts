@@ -1,4 +1,4 @@
-/** Reads the data that properties/harness/engine/pages/html.ts embeds in a page. */
+/** Reads the data that properties/harness/report/pages/html.ts embeds in a page. */
 import { gunzipSync } from "fflate"
 
 const bytesOf = (name: string): Uint8Array<ArrayBuffer> => {

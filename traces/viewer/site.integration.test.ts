@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join } from "node:path"
 import { afterAll, beforeAll, expect, it } from "vitest"
-import { siteFiles } from "#properties/harness/spec/site.ts"
-import { specification } from "#properties/harness/spec/specification.ts"
+import { siteFiles } from "#harness/spec/site.ts"
+import { specification } from "#harness/spec/specification.ts"
 import { accessibilityViolations, launchBrowser, openPage } from "#properties/testing/browser.ts"
 
 const directory = mkdtempSync(join(tmpdir(), "plimsoll-site-"))

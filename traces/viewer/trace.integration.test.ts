@@ -1,9 +1,9 @@
 /** Uses the trace viewer in Chromium. No page may log an error or make a request. */
 import { writeFileSync } from "node:fs"
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest"
-import { readTrace } from "#properties/harness/engine/mode/stored.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { tracePage } from "#properties/harness/engine/pages/trace-page.ts"
+import { readTrace } from "#harness/saved/stored.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { tracePage } from "#harness/report/pages/trace-page.ts"
 import { accessibilityViolations, launchBrowser, openPage } from "#properties/testing/browser.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { renamed, traceOfBug } from "#properties/testing/pages.ts"

@@ -11,7 +11,7 @@ import {
   type RoutingObject
 } from "#properties/application/requests/routes.ts"
 import { isChange } from "#properties/framework/history.ts"
-import { PolicyObjects } from "#properties/node-network/policy-objects.ts"
+import { PolicyObjects } from "#properties/kubernetes/node-network/policy-objects.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 
 type Slice = Objects["endpointslices"]

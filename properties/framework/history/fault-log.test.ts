@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished, vi } from "vitest"
 import { Bmc } from "#impl/hardware/bmc.ts"
 import { FaultLog } from "#properties/framework/history/fault-log.ts"
-import { judging } from "#properties/harness/engine/mode/checks.ts"
-import { readSavedInput, runInputOf } from "#properties/harness/engine/mode/stored.ts"
-import { run } from "#properties/harness/engine/run.ts"
+import { judging } from "#harness/options/checks.ts"
+import { readSavedInput, runInputOf } from "#harness/saved/stored.ts"
+import { run } from "#harness/run.ts"
 import { lined } from "#properties/testing/history.ts"
 
 it("a kernel's hang interrupts until its own machine is reset, and no longer", () => {

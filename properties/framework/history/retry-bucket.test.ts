@@ -1,9 +1,9 @@
 import { expect, it } from "vitest"
-import { properties } from "#properties/all.ts"
-import { regressions } from "#properties/harness/cli/commands/regressions.ts"
-import { Monitors } from "#properties/harness/engine/check/monitors.ts"
-import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { run } from "#properties/harness/engine/run.ts"
+import { properties } from "#properties/kubernetes/all.ts"
+import { regressions } from "#harness/cli/commands/regressions.ts"
+import { Monitors } from "#harness/checks/monitors.ts"
+import { decodeRunInput } from "#harness/generate/run-input.ts"
+import { run } from "#harness/run.ts"
 
 const only = properties.filter(({ id }) => id === "replica-set.no-spurious-sync")
 const violatedIn = (lines) => new Monitors(only).onEvent(lines.map((line, seq) => ({ ...line, seq })))[0]?.id

@@ -3,9 +3,9 @@ import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import * as informer from "#impl/informer.ts"
 import { consistentList } from "#impl/informer/initial-list.ts"
-import { properties } from "#properties/all.ts"
-import { withGenericDelay } from "#properties/harness/engine/bugs/generic-delays.ts"
-import { run } from "#properties/harness/engine/run.ts"
+import { properties } from "#properties/kubernetes/all.ts"
+import { withGenericDelay } from "#harness/bugs/generic-delays.ts"
+import { run } from "#harness/run.ts"
 import { smallRun } from "#properties/testing/small-run.ts"
 
 const created_ms = 105_000

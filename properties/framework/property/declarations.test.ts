@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest"
-import { Monitors } from "#properties/harness/engine/check/monitors.ts"
+import { Monitors } from "#harness/checks/monitors.ts"
 import { reconnected_ms, unable_max_ms } from "#properties/framework/history/bounds.ts"
 import { History } from "#properties/framework/history.ts"
 import { always, eventually, leadsTo, sometimes } from "#properties/framework/property.ts"

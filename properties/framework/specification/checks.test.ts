@@ -1,8 +1,8 @@
 /** The three checks on runs in which a controller has a planted bug, each beside the same run without it. */
 import { describe, expect, it } from "vitest"
 import { writesOf } from "#impl/controllers/job/writes.ts"
-import { properties } from "#properties/all.ts"
-import { Run } from "#properties/harness/engine/run.ts"
+import { properties } from "#properties/kubernetes/all.ts"
+import { Run } from "#harness/run.ts"
 import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes, ownedBy } from "#properties/testing/outcomes.ts"
 import { smallRun } from "#properties/testing/small-run.ts"

@@ -3,8 +3,8 @@ import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { make as makeClient } from "#impl/client.ts"
 import { Process } from "#impl/ports.ts"
-import { properties } from "#properties/all.ts"
-import { run } from "#properties/harness/engine/run.ts"
+import { properties } from "#properties/kubernetes/all.ts"
+import { run } from "#harness/run.ts"
 import { smallRun } from "#properties/testing/small-run.ts"
 
 const small = smallRun([])

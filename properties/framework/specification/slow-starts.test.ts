@@ -3,10 +3,10 @@ import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { Client } from "#impl/client.ts"
 import { SharedParts } from "#impl/controller/shared-parts.ts"
-import { properties } from "#properties/all.ts"
-import { shortInput } from "#properties/harness/dev/strength/near-misses/near-miss.ts"
-import { withGenericDelay } from "#properties/harness/engine/bugs/generic-delays.ts"
-import { run } from "#properties/harness/engine/run.ts"
+import { properties } from "#properties/kubernetes/all.ts"
+import { shortInput } from "#harness/dev/strength/near-misses/near-miss.ts"
+import { withGenericDelay } from "#harness/bugs/generic-delays.ts"
+import { run } from "#harness/run.ts"
 
 const containers = [{ name: "main", image: "web:1" }]
 const labels = { app: "web" }

@@ -2,7 +2,7 @@
 import { availableParallelism } from "node:os"
 import { Effect, Option } from "effect"
 import { Command, Flag } from "effect/cli"
-import { BadInput, ExitWith, readText, writeText } from "#properties/harness/engine/report/outcome.ts"
+import { BadInput, ExitWith, readText, writeText } from "#harness/report/outcome.ts"
 
 const toggle = (name: string, description: string) =>
   Flag.Boolean(name).pipe(Flag.withDescription(`${description} (default: off)`), Flag.withDefault(false))
@@ -56,7 +56,7 @@ const validate = (given: Given): void => {
 
 const refresh = async (file: string, json: boolean): Promise<void> => {
   const before = readText(file)
-  const { refreshed } = await import("#properties/harness/cli/commands/bugs/tables.ts")
+  const { refreshed } = await import("#harness/cli/commands/bugs/tables.ts")
   const after = refreshed(before, file)
   const isChanged = after !== before
   if (isChanged) writeText(file, after)
@@ -73,24 +73,24 @@ const run = async (given: Given): Promise<boolean> => {
   if (given.keep) {
     await refresh(options.markdown!, given.json)
   } else if (given.generic) {
-    return (await import("#properties/harness/cli/commands/bugs/generic.ts")).measureGenericDefects(options)
+    return (await import("#harness/cli/commands/bugs/generic.ts")).measureGenericDefects(options)
   } else if (given.classes) {
-    const { listClasses, searchClasses } = await import("#properties/harness/cli/commands/bugs/classes.ts")
+    const { listClasses, searchClasses } = await import("#harness/cli/commands/bugs/classes.ts")
     if (!given.list) return searchClasses(options)
     listClasses(options)
   } else {
-    const { listBugs, searchBugs, selectedBugs } = await import("#properties/harness/cli/commands/bugs/planted-bugs.ts")
+    const { listBugs, searchBugs, selectedBugs } = await import("#harness/cli/commands/bugs/planted-bugs.ts")
     const chosen = selectedBugs(options.only)
     if (given.fromOutside) {
       const { measureFromOutside, replaceableBugs } =
-        await import("#properties/harness/cli/commands/bugs/from-outside.ts")
+        await import("#harness/cli/commands/bugs/from-outside.ts")
       const replaceable = replaceableBugs(chosen, options.only !== undefined)
       if (!given.list) return measureFromOutside(replaceable, given.json)
       listBugs(replaceable, given.json)
     } else if (given.list) listBugs(chosen, given.json)
     else if (Option.isNone(given.share)) return searchBugs(chosen, options)
     else {
-      const { work } = await import("#properties/harness/cli/commands/bugs/search-workers.ts")
+      const { work } = await import("#harness/cli/commands/bugs/search-workers.ts")
       await work(chosen[0]!, options, given.share.value, Option.getOrUndefined(given.healthy))
     }
   }

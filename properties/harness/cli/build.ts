@@ -3,10 +3,10 @@ import { copyFileSync, mkdirSync } from "node:fs"
 import { dirname } from "node:path"
 import { Effect } from "effect"
 import { Argument, Command, Flag } from "effect/cli"
-import { handler, json, type Values } from "#properties/harness/cli/commands/flags.ts"
-import { requirePosix } from "#properties/harness/engine/processes/posix.ts"
-import { BadInput, describeFileError } from "#properties/harness/engine/files/bad-input.ts"
-import { Progress } from "#properties/harness/engine/report/progress.ts"
+import { handler, json, type Values } from "#harness/cli/commands/flags.ts"
+import { requirePosix } from "#harness/processes/posix.ts"
+import { BadInput, describeFileError } from "#harness/files/bad-input.ts"
+import { Progress } from "#harness/report/progress.ts"
 
 const flags = {
   target: Argument.String("package").pipe(Argument.withDescription("The main package, such as ./cmd")),
@@ -39,7 +39,7 @@ const copyTo = (output: string, binary: string): void => {
 
 const run = async ({ cover, coverPackages, json: isJson, output, target }: Values<typeof flags>): Promise<number> => {
   requirePosix("plimsoll build")
-  const { buildGo } = await import("#properties/harness/external/go/build.ts")
+  const { buildGo } = await import("#harness/external/go/build.ts")
   const progress = new Progress()
   const building = buildGo(target, (done, text) => progress.update(done, text), { cover, coverPackages })
   const { binary, unsupported, version } = await Effect.runPromise(building).finally(() => progress.clear())

@@ -1,9 +1,9 @@
 /** plimsoll clean-up: removes what `check --kubeconfig` has left in a cluster. */
 import { Command, Flag } from "effect/cli"
-import { handler, json, optional, type Values } from "#properties/harness/cli/commands/flags.ts"
-import { plural } from "#properties/harness/engine/counts.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { CannotRecord } from "#properties/harness/judge/record/errors.ts"
+import { handler, json, optional, type Values } from "#harness/cli/commands/flags.ts"
+import { plural } from "#harness/counts.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { CannotRecord } from "#harness/modes/judge/record/errors.ts"
 
 const flags = {
   kubeconfig: Flag.String("kubeconfig").pipe(Flag.withDescription("Path of the kubeconfig that the check has used")),
@@ -14,7 +14,7 @@ const flags = {
 const inconclusive = 5
 
 const removeAll = async (given: Values<typeof flags>): Promise<number> => {
-  const { removeLeftovers } = await import("#properties/harness/component/whole-cluster/leftovers.ts")
+  const { removeLeftovers } = await import("#harness/modes/component/whole-cluster/leftovers.ts")
   let shown: number | undefined
   const showProgress = (left: number): void => {
     if (!given.json && left !== shown) console.error(`plimsoll: ${plural(left, "object")} left to remove`)

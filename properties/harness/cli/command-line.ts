@@ -4,12 +4,12 @@ import { parseArgs } from "node:util"
 import * as NodeServices from "@effect/platform-node/NodeServices"
 import { Cause, Console, Effect, Exit } from "effect"
 import { CliError, CliOutput, Command } from "effect/cli"
-import { helpText, plimsoll } from "#properties/harness/cli/command-tree.ts"
-import { BadInput, ExitWith, version } from "#properties/harness/engine/report/outcome.ts"
-import { verdictCommands } from "#properties/harness/cli/verdict-commands.ts"
-import { reportFlags } from "#properties/harness/engine/mode/shared-flags.ts"
-import { removeEarlierVerdicts } from "#properties/harness/engine/report/destinations.ts"
-import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
+import { helpText, plimsoll } from "#harness/cli/command-tree.ts"
+import { BadInput, ExitWith, version } from "#harness/report/outcome.ts"
+import { verdictCommands } from "#harness/cli/verdict-commands.ts"
+import { reportFlags } from "#harness/options/shared-flags.ts"
+import { removeEarlierVerdicts } from "#harness/report/destinations.ts"
+import { knownSecrets } from "#harness/secrets/known-secrets.ts"
 
 /** Requested help goes to stdout. A usage error goes to stderr, with a pointer to the help. */
 const presenterFor = (isVerbose: boolean): CliOutput.Presenter => ({

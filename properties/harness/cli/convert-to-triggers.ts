@@ -1,7 +1,7 @@
 /** plimsoll convert-to-triggers: its flags. aim-input.ts runs it. */
 import { Argument, Command, Flag } from "effect/cli"
-import type { AimFlags } from "#properties/harness/cli/commands/aim-input.ts"
-import { defaulted, handler, json } from "#properties/harness/cli/commands/flags.ts"
+import type { AimFlags } from "#harness/cli/commands/aim-input.ts"
+import { defaulted, handler, json } from "#harness/cli/commands/flags.ts"
 
 export const convertToTriggers = Command.make("convert-to-triggers", {
   file: Argument.String("file").pipe(Argument.withDescription("The trace of a violation, or a saved input")),
@@ -9,5 +9,5 @@ export const convertToTriggers = Command.make("convert-to-triggers", {
   seconds: defaulted(Flag.Finite("seconds"), 60, "Time limit, in seconds"),
   json
 }, handler(async (given: AimFlags) =>
-  (await import("#properties/harness/cli/commands/aim-input.ts")).aimInput(given))).pipe(
+  (await import("#harness/cli/commands/aim-input.ts")).aimInput(given))).pipe(
   Command.withDescription("Rewrite a saved failure to trigger on events instead of fixed times"))

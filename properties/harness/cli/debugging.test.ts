@@ -1,7 +1,7 @@
 /** The chain of waits, moments, and `replay --omit`, through the commands. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { beforeAll, describe, expect, it } from "vitest"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { traceOfBug } from "#properties/testing/pages.ts"
 

@@ -11,20 +11,20 @@ import {
   parserOf,
   selectedMode,
   valuesOf
-} from "#properties/harness/cli/mode-flags.ts"
-import { handler } from "#properties/harness/cli/commands/flags.ts"
-import type { FlagValue, Mode } from "#properties/harness/engine/mode/mode.ts"
-import { reportFlags } from "#properties/harness/engine/mode/shared-flags.ts"
-import { lazyStopSignal } from "#properties/harness/engine/processes/signals.ts"
-import { checkLimit } from "#properties/harness/engine/files/run-limits.ts"
-import { commandText } from "#properties/harness/engine/report/command-text.ts"
-import { removeEarlierVerdicts } from "#properties/harness/engine/report/destinations.ts"
-import { BadInput, probeDirectory, probeFile } from "#properties/harness/engine/report/outcome.ts"
-import { Progress } from "#properties/harness/engine/report/progress.ts"
-import { listed, type Report } from "#properties/harness/engine/report/report.ts"
+} from "#harness/cli/mode-flags.ts"
+import { handler } from "#harness/cli/commands/flags.ts"
+import type { FlagValue, Mode } from "#harness/options/mode.ts"
+import { reportFlags } from "#harness/options/shared-flags.ts"
+import { lazyStopSignal } from "#harness/processes/signals.ts"
+import { checkLimit } from "#harness/files/run-limits.ts"
+import { commandText } from "#harness/report/command-text.ts"
+import { removeEarlierVerdicts } from "#harness/report/destinations.ts"
+import { BadInput, probeDirectory, probeFile } from "#harness/report/outcome.ts"
+import { Progress } from "#harness/report/progress.ts"
+import { listed, type Report } from "#harness/report/report.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
-import { isBelow } from "#properties/harness/engine/files/paths.ts"
-import { passVariables } from "#properties/harness/external/program-environment.ts"
+import { isBelow } from "#harness/files/paths.ts"
+import { passVariables } from "#harness/external/program-environment.ts"
 
 export interface VerdictCommand {
   readonly name: string
@@ -79,7 +79,7 @@ const runMode = async (command: VerdictCommand, typed: Given, stop: () => AbortS
   const mode = selectedMode(command.modes, given)
   const options = valuesOf(reportFlags, given)
   removeEarlierVerdicts(options)
-  const { OutputDirectory } = await import("#properties/harness/engine/report/output-directory.ts")
+  const { OutputDirectory } = await import("#harness/report/output-directory.ts")
   checkForeignFlags(mode, command.modes, given)
   const flags = valuesOf(mode.flags, given)
   checkLimit("jobs", Number(flags["jobs"] ?? 1), "--jobs")
@@ -101,7 +101,7 @@ const runMode = async (command: VerdictCommand, typed: Given, stop: () => AbortS
   const out = new OutputDirectory(options.out, owner, inputs)
   out.keepsSecretValues = flags["secretValues"] === true
   out.retireEarlier()
-  const { keepContentsInPages } = await import("#properties/harness/engine/report/page-contents.ts")
+  const { keepContentsInPages } = await import("#harness/report/page-contents.ts")
   keepContentsInPages(flags["keepContents"] === true)
   const progress = new Progress()
   const say = (text: string): void => {
@@ -122,7 +122,7 @@ const runMode = async (command: VerdictCommand, typed: Given, stop: () => AbortS
   }
   const withTraces = async (report: Report): Promise<Report> => {
     if (report.claims.every(({ paused }) => paused === undefined)) return report
-    return (await import("#properties/harness/engine/mode/paused-waits.ts")).withPausedTraces(report, out)
+    return (await import("#harness/saved/paused-waits.ts")).withPausedTraces(report, out)
   }
   const report = await mode
     .run(flags, context)
@@ -132,7 +132,7 @@ const runMode = async (command: VerdictCommand, typed: Given, stop: () => AbortS
       out.close()
     })
 
-  const { publish } = await import("#properties/harness/engine/report/publish.ts")
+  const { publish } = await import("#harness/report/publish.ts")
   const leftovers = options.verbose ? out.leftovers() : []
   const facts = [...report.facts, ...listed("Older files", leftoverLines(out.path, leftovers))]
   const opening = [...settingsRows(typed, given), ...(report.opening ?? [])]

@@ -2,11 +2,11 @@
 import { readFileSync } from "node:fs"
 import { pathToFileURL } from "node:url"
 import { Command } from "effect/cli"
-import { handler, json, toggle, type Values } from "#properties/harness/cli/commands/flags.ts"
-import { requireCheckout, writeText } from "#properties/harness/engine/report/outcome.ts"
+import { handler, json, toggle, type Values } from "#harness/cli/commands/flags.ts"
+import { requireCheckout, writeText } from "#harness/report/outcome.ts"
 import type { AnyStateMachine } from "xstate"
 import { globSync } from "tinyglobby"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 const root = packageFile("./")
 

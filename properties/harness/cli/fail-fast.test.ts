@@ -1,10 +1,10 @@
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it } from "vitest"
-import { checkApplication } from "#properties/harness/manifests/application.ts"
-import { parseFaults } from "#properties/harness/manifests/application/flags.ts"
-import { prepare } from "#properties/harness/manifests/application/prepare.ts"
-import { parseManifests } from "#properties/harness/manifests/render.ts"
+import { checkApplication } from "#harness/modes/manifests/application.ts"
+import { parseFaults } from "#harness/manifests/application/flags.ts"
+import { prepare } from "#harness/manifests/application/prepare.ts"
+import { parseManifests } from "#harness/manifests/render.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 
 it.each([["--self-check", { examples: 1, runs: 0 }], ["--examples", { searchRuns: 1, examples: 0, runs: 0 }]])(

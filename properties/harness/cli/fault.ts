@@ -1,8 +1,8 @@
 /** plimsoll fault: its flags. commands/send-fault.ts runs it. */
 import { Argument, Command, Flag } from "effect/cli"
-import { handler, json, optional } from "#properties/harness/cli/commands/flags.ts"
-import type { FaultFlags } from "#properties/harness/cli/commands/send-fault.ts"
-import { faultStepNames } from "#properties/harness/serve/fault-step-names.ts"
+import { handler, json, optional } from "#harness/cli/commands/flags.ts"
+import type { FaultFlags } from "#harness/cli/commands/send-fault.ts"
+import { faultStepNames } from "#harness/modes/serve/fault-step-names.ts"
 
 const flags = {
   step: Argument.String("step").pipe(Argument.withDescription(`A step of scenarios: ${faultStepNames.join(", ")}`)),
@@ -20,7 +20,5 @@ const flags = {
 export const fault = Command.make(
   "fault",
   flags,
-  handler(async (given: FaultFlags) =>
-    (await import("#properties/harness/cli/commands/send-fault.ts")).sendFault(given)
-  )
+  handler(async (given: FaultFlags) => (await import("#harness/cli/commands/send-fault.ts")).sendFault(given))
 ).pipe(Command.withDescription("Inject a fault into a running session of plimsoll serve, or heal its faults"))

@@ -1,9 +1,9 @@
 import { readFileSync, statSync } from "node:fs"
 import { afterAll, describe, expect, it } from "vitest"
-import { exitCodes } from "#properties/harness/engine/report/outcome.ts"
-import { readShown } from "#properties/harness/cli/commands/show/input.ts"
+import { exitCodes } from "#harness/report/outcome.ts"
+import { readShown } from "#harness/cli/commands/show/input.ts"
 import { audited, judged, pod, recorded, Scratch, timeAt } from "#properties/testing/judge-inputs.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { inProcess } from "#properties/testing/cli.ts"
 
 const scratch = new Scratch()

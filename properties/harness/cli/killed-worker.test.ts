@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { checkWithKilledWorker } from "#properties/testing/killed-worker.ts"
 
 const check = async (signal, file) => {

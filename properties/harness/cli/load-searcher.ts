@@ -1,4 +1,4 @@
 /** Only a campaign with selected properties needs the search, so the command loads it on demand. */
-import type { LoadSearcher } from "#properties/harness/engine/campaign/mode/search.ts"
+import type { LoadSearcher } from "#harness/search/guided/task.ts"
 
-export const loadSearcher: LoadSearcher = async () => (await import("#properties/harness/falsify/searcher.ts")).searcher
+export const loadSearcher: LoadSearcher = async () => (await import("#harness/search/guided/searcher.ts")).searcher

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest"
-import { parseFaults } from "#properties/harness/manifests/application/flags.ts"
-import { checkForeignFlags, selectedMode } from "#properties/harness/cli/mode-flags.ts"
-import { verdictCommands } from "#properties/harness/cli/verdict-commands.ts"
-import { parseServedFaults } from "#properties/harness/serve/fault-flags.ts"
+import { parseFaults } from "#harness/manifests/application/flags.ts"
+import { checkForeignFlags, selectedMode } from "#harness/cli/mode-flags.ts"
+import { verdictCommands } from "#harness/cli/verdict-commands.ts"
+import { parseServedFaults } from "#harness/modes/serve/fault-flags.ts"
 
 const { modes } = verdictCommands.find(({ name }) => name === "check")
 const checkFlags = (given) => checkForeignFlags(selectedMode(modes, given), modes, given)

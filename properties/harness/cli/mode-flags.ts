@@ -1,9 +1,9 @@
 /** Builds a command's parser from the declarations of its modes, and checks a command line against them. */
 import { Argument, Flag } from "effect/cli"
-import { atLeast } from "#properties/harness/cli/commands/flags.ts"
-import type { FlagSpec, FlagSpecs, FlagValue, Mode, ValuesOf } from "#properties/harness/engine/mode/mode.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { flagName } from "#properties/harness/engine/report/command-text.ts"
+import { atLeast } from "#harness/cli/commands/flags.ts"
+import type { FlagSpec, FlagSpecs, FlagValue, Mode, ValuesOf } from "#harness/options/mode.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { flagName } from "#harness/report/command-text.ts"
 
 /** The values on a command line, by key. A flag that is not on it has no key. */
 export type Given = Readonly<Record<string, FlagValue>>

@@ -1,8 +1,8 @@
 /** The flags of a command with a verdict, grouped by mode, for its help. */
-import type { VerdictCommand } from "#properties/harness/cli/dispatch.ts"
-import type { FlagSpec, FlagSpecs } from "#properties/harness/engine/mode/mode.ts"
-import { reportFlags } from "#properties/harness/engine/mode/shared-flags.ts"
-import { flagName } from "#properties/harness/engine/report/command-text.ts"
+import type { VerdictCommand } from "#harness/cli/dispatch.ts"
+import type { FlagSpec, FlagSpecs } from "#harness/options/mode.ts"
+import { reportFlags } from "#harness/options/shared-flags.ts"
+import { flagName } from "#harness/report/command-text.ts"
 
 interface FlagGroup {
   readonly title: string

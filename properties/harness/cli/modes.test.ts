@@ -1,8 +1,8 @@
 /** One small input for each mode, so that `npm test` notices a mode that no longer reaches a verdict. */
 import { rmSync } from "node:fs"
 import { afterAll, expect, it } from "vitest"
-import * as modes from "#properties/harness/cli/modes.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import * as modes from "#harness/cli/modes.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { invoke } from "#properties/testing/invocations.ts"
 import { served } from "#properties/testing/served.ts"
 

@@ -1,28 +1,23 @@
 /** The modes: what selects each, its flags, and where its code is. */
-import {
-  type CampaignFlags,
-  campaignFlags,
-  mergeFlags,
-  workloadFlags
-} from "#properties/harness/engine/campaign/mode/flags.ts"
-import { loadSearcher } from "#properties/harness/cli/load-searcher.ts"
-import { componentFlags } from "#properties/harness/component/flags.ts"
-import { controllerFlags } from "#properties/harness/controller/flags.ts"
-import { crashFlags } from "#properties/harness/engine/campaign/mode/crash-each-write/flags.ts"
-import { e2eFlags } from "#properties/harness/controller/e2e/flags.ts"
-import { envtestFlags } from "#properties/harness/serve/envtest/flags.ts"
-import { historyFlags } from "#properties/harness/judge/history/flags.ts"
-import { judgeFlags } from "#properties/harness/judge/flags.ts"
-import { type ManifestsFlags, manifestsFlags } from "#properties/harness/manifests/flags.ts"
-import { type Mode, mode, type ModeContext } from "#properties/harness/engine/mode/mode.ts"
-import { designFlags, modelCheckFlags, workloadFlags as searchFlags } from "#properties/harness/model-check/flags.ts"
-import { scenarioFlags } from "#properties/harness/manifests/run-scenario/flags.ts"
-import { serveFlags } from "#properties/harness/serve/flags.ts"
-import { storeFlags } from "#properties/harness/store/flags.ts"
-import { wholeClusterFlags } from "#properties/harness/component/whole-cluster/flags.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import type { Report } from "#properties/harness/engine/report/report.ts"
-import { preferSmallHeap } from "#properties/harness/external/server/small-heap.ts"
+import { type CampaignFlags, campaignFlags, mergeFlags, workloadFlags } from "#harness/modes/campaign/flags.ts"
+import { loadSearcher } from "#harness/cli/load-searcher.ts"
+import { componentFlags } from "#harness/modes/component/flags.ts"
+import { controllerFlags } from "#harness/modes/controller/flags.ts"
+import { crashFlags } from "#harness/modes/crash-each-write/flags.ts"
+import { e2eFlags } from "#harness/modes/controller/e2e/flags.ts"
+import { envtestFlags } from "#harness/modes/serve/envtest/flags.ts"
+import { historyFlags } from "#harness/modes/judge/history/flags.ts"
+import { judgeFlags } from "#harness/modes/judge/flags.ts"
+import { type ManifestsFlags, manifestsFlags } from "#harness/manifests/flags.ts"
+import { type Mode, mode, type ModeContext } from "#harness/options/mode.ts"
+import { designFlags, modelCheckFlags, workloadFlags as searchFlags } from "#harness/modes/model-check/flags.ts"
+import { scenarioFlags } from "#harness/modes/scenario/flags.ts"
+import { serveFlags } from "#harness/modes/serve/flags.ts"
+import { storeFlags } from "#harness/modes/store/flags.ts"
+import { wholeClusterFlags } from "#harness/modes/component/whole-cluster/flags.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import type { Report } from "#harness/report/report.ts"
+import { preferSmallHeap } from "#harness/external/server/small-heap.ts"
 
 /** With --confirm, the findings of the check are played on Kubernetes. */
 const confirming =
@@ -31,7 +26,7 @@ const confirming =
   ) =>
   async (flags: Flags, context: ModeContext): Promise<Report> => {
     if (!flags.confirm) return check(flags, context)
-    const { checkAndConfirm } = await import("#properties/harness/component/traced-findings.ts")
+    const { checkAndConfirm } = await import("#harness/modes/component/traced-findings.ts")
     return checkAndConfirm(flags, context, (later) => check(flags, later))
   }
 
@@ -40,7 +35,7 @@ export const campaign: Mode = mode({
   title: "The simulated cluster under random workloads and faults",
   flags: campaignFlags,
   run: confirming(async (flags: CampaignFlags, context) =>
-    (await import("#properties/harness/engine/campaign/mode/run.ts")).checkCampaign(flags, context, loadSearcher)
+    (await import("#harness/modes/campaign/run.ts")).checkCampaign(flags, context, loadSearcher)
   )
 })
 
@@ -49,8 +44,7 @@ export const workload: Mode = mode({
   title: "A recorded workload",
   selector: { text: "--nodes FILE --pods FILE", isMet: (given) => given.has("nodes") || given.has("pods") },
   flags: workloadFlags,
-  run: async (flags, context) =>
-    (await import("#properties/harness/engine/campaign/mode/run.ts")).checkWorkload(flags, context)
+  run: async (flags, context) => (await import("#harness/modes/campaign/run.ts")).checkWorkload(flags, context)
 })
 
 export const crashEachWrite: Mode = mode({
@@ -58,8 +52,7 @@ export const crashEachWrite: Mode = mode({
   title: "A simulated controller that crashes after each write",
   selector: { text: "--crash-each-write CONTROLLER", isMet: (given) => given.has("crashEachWrite") },
   flags: crashFlags,
-  run: async (flags, context) =>
-    (await import("#properties/harness/engine/campaign/mode/crash-each-write/run.ts")).checkCrashes(flags, context)
+  run: async (flags, context) => (await import("#harness/modes/crash-each-write/run.ts")).checkCrashes(flags, context)
 })
 
 export const manifests: Mode = mode({
@@ -70,8 +63,8 @@ export const manifests: Mode = mode({
   run: confirming(async (flags: ManifestsFlags, context) => {
     if (flags.selfCheck && !flags.confirm) throw new BadInput({ message: "with -f, --self-check needs --confirm" })
     return flags.varyValues
-      ? (await import("#properties/harness/manifests/values/run.ts")).checkValues(flags, context)
-      : (await import("#properties/harness/manifests/run.ts")).checkManifests(flags, context)
+      ? (await import("#harness/modes/manifests/values/run.ts")).checkValues(flags, context)
+      : (await import("#harness/modes/manifests/run.ts")).checkManifests(flags, context)
   })
 })
 
@@ -80,7 +73,7 @@ export const controller: Mode = mode({
   title: "Your controller",
   selector: { text: "-f FILE -- COMMAND", isMet: (given) => given.has("command") || given.has("go") },
   flags: controllerFlags,
-  run: async (flags, context) => (await import("#properties/harness/controller/run.ts")).checkController(flags, context)
+  run: async (flags, context) => (await import("#harness/modes/controller/run.ts")).checkController(flags, context)
 })
 
 export const component: Mode = mode({
@@ -88,7 +81,7 @@ export const component: Mode = mode({
   title: "Another implementation of a component",
   selector: { text: "--without COMPONENT -- COMMAND", isMet: (given) => given.has("without") },
   flags: componentFlags,
-  run: async (flags, context) => (await import("#properties/harness/component/run.ts")).checkComponent(flags, context)
+  run: async (flags, context) => (await import("#harness/modes/component/run.ts")).checkComponent(flags, context)
 })
 
 export const wholeCluster: Mode = mode({
@@ -97,7 +90,7 @@ export const wholeCluster: Mode = mode({
   selector: { text: "--kubeconfig FILE", isMet: (given) => given.has("kubeconfig") },
   flags: wholeClusterFlags,
   run: async (flags, context) =>
-    (await import("#properties/harness/component/whole-cluster/run.ts")).checkWholeCluster(flags, context)
+    (await import("#harness/modes/component/whole-cluster/run.ts")).checkWholeCluster(flags, context)
 })
 
 export const store: Mode = mode({
@@ -108,7 +101,7 @@ export const store: Mode = mode({
     isMet: (_, values = {}) => values["without"] === "etcd" && values["clock"] === "real"
   },
   flags: storeFlags,
-  run: async (flags, context) => (await import("#properties/harness/store/run.ts")).checkStore(flags, context)
+  run: async (flags, context) => (await import("#harness/modes/store/run.ts")).checkStore(flags, context)
 })
 
 export const design: Mode = mode({
@@ -117,7 +110,7 @@ export const design: Mode = mode({
   selector: { text: "--file MODULE", isMet: (given) => given.has("file") },
   flags: designFlags,
   run: async (flags, context) =>
-    (await import("#properties/harness/model-check/design-campaign.ts")).checkDesign(flags, context)
+    (await import("#harness/modes/model-check/design-campaign.ts")).checkDesign(flags, context)
 })
 
 export const merge: Mode = mode({
@@ -125,15 +118,14 @@ export const merge: Mode = mode({
   title: "The shards of a campaign",
   flags: mergeFlags,
   run: async (flags, context) =>
-    (await import("#properties/harness/engine/campaign/mode/merge.ts")).mergeShards(flags, context, loadSearcher)
+    (await import("#harness/modes/campaign/merge.ts")).mergeShards(flags, context, loadSearcher)
 })
 
 export const scenario: Mode = mode({
   name: "scenario",
   title: "A scenario",
   flags: scenarioFlags,
-  run: async (flags, context) =>
-    (await import("#properties/harness/manifests/run-scenario/run.ts")).runScenario(flags, context)
+  run: async (flags, context) => (await import("#harness/modes/scenario/run.ts")).runScenario(flags, context)
 })
 
 export const serve: Mode = mode({
@@ -142,7 +134,7 @@ export const serve: Mode = mode({
   flags: serveFlags,
   run: async (flags, context) => {
     preferSmallHeap()
-    return (await import("#properties/harness/serve/run.ts")).serveCluster(flags, context)
+    return (await import("#harness/modes/serve/run.ts")).serveCluster(flags, context)
   }
 })
 
@@ -150,21 +142,21 @@ export const envtest: Mode = mode({
   name: "envtest",
   title: "A test suite",
   flags: envtestFlags,
-  run: async (flags, context) => (await import("#properties/harness/serve/envtest/run.ts")).runSuite(flags, context)
+  run: async (flags, context) => (await import("#harness/modes/serve/envtest/run.ts")).runSuite(flags, context)
 })
 
 export const e2e: Mode = mode({
   name: "e2e",
   title: "A controller's end-to-end tests",
   flags: e2eFlags,
-  run: async (flags, context) => (await import("#properties/harness/controller/e2e/run.ts")).runTests(flags, context)
+  run: async (flags, context) => (await import("#harness/modes/controller/e2e/run.ts")).runTests(flags, context)
 })
 
 export const judge: Mode = mode({
   name: "judge",
   title: "A cluster's files, or a trace",
   flags: judgeFlags,
-  run: async (flags, context) => (await import("#properties/harness/judge/run.ts")).runJudge(flags, context)
+  run: async (flags, context) => (await import("#harness/modes/judge/run.ts")).runJudge(flags, context)
 })
 
 export const history: Mode = mode({
@@ -172,14 +164,14 @@ export const history: Mode = mode({
   title: "A Jepsen history",
   selector: { text: "--history FILE", isMet: (given) => given.has("history") },
   flags: historyFlags,
-  run: async (flags, context) => (await import("#properties/harness/judge/history/run.ts")).runHistory(flags, context)
+  run: async (flags, context) => (await import("#harness/modes/judge/history/run.ts")).runHistory(flags, context)
 })
 
 export const modelCheck: Mode = mode({
   name: "model-check",
   title: "The scopes of the model",
   flags: modelCheckFlags,
-  run: async (flags, context) => (await import("#properties/harness/model-check/run.ts")).checkModel(flags, context)
+  run: async (flags, context) => (await import("#harness/modes/model-check/run.ts")).checkModel(flags, context)
 })
 
 export const modelCheckManifests: Mode = mode({
@@ -188,5 +180,5 @@ export const modelCheckManifests: Mode = mode({
   selector: { text: "-f FILE", isMet: (given) => given.has("filename") || given.has("kustomize") },
   flags: searchFlags,
   run: async (flags, context) =>
-    (await import("#properties/harness/model-check/manifests.ts")).checkWorkloads(flags, context)
+    (await import("#harness/modes/model-check/manifests.ts")).checkWorkloads(flags, context)
 })

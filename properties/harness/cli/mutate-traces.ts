@@ -1,16 +1,16 @@
 /** plimsoll mutate-traces: the command for trace mutation testing. */
 import { Argument, Command } from "effect/cli"
-import { atLeast, handler } from "#properties/harness/cli/commands/flags.ts"
-import { flags, type TeethFlags } from "#properties/harness/cli/commands/mutate-traces/flags.ts"
-import { findFiles } from "#properties/harness/engine/files/paths.ts"
+import { atLeast, handler } from "#harness/cli/commands/flags.ts"
+import { flags, type TeethFlags } from "#harness/cli/commands/mutate-traces/flags.ts"
+import { findFiles } from "#harness/files/paths.ts"
 
 const run = async ({ files: given, ...options }: TeethFlags & { readonly files: ReadonlyArray<string> }) => {
   atLeast("runs", options.runs, 1)
   atLeast("per-kind", options.perKind, 1)
-  const { areRecordings, mutateRecordings } = await import("#properties/harness/cli/commands/mutate-traces/recorded.ts")
+  const { areRecordings, mutateRecordings } = await import("#harness/cli/commands/mutate-traces/recorded.ts")
   const files = findFiles(given).map(({ path }) => path).toSorted()
   return areRecordings(files) ? mutateRecordings(files, options)
-    : (await import("#properties/harness/cli/commands/mutate-traces/traces.ts")).mutateTraces(files, options)
+    : (await import("#harness/cli/commands/mutate-traces/traces.ts")).mutateTraces(files, options)
 }
 
 export const mutateTraces = Command.make("mutate-traces", {

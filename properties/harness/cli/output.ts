@@ -4,8 +4,8 @@
  */
 import { writeSync } from "node:fs"
 import { format } from "node:util"
-import { escapeControls } from "#properties/harness/engine/report/terminal.ts"
-import { describeFileError, errorCode } from "#properties/harness/engine/files/bad-input.ts"
+import { escapeControls } from "#harness/report/terminal.ts"
+import { describeFileError, errorCode } from "#harness/files/bad-input.ts"
 
 /** A reader that closes the pipe, as `head` does, is no error: the command still ends with its verdict. */
 const onWriteError = (error: unknown): void => {

@@ -2,8 +2,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { afterEach, describe, expect, it, vi } from "vitest"
-import { properties } from "#properties/all.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { properties } from "#properties/kubernetes/all.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 
 afterEach(() => vi.restoreAllMocks())

@@ -1,8 +1,8 @@
 /** plimsoll rates: measures how often runs reach each `sometimes` property, and writes campaign/rates.json. */
 import { Command, Flag } from "effect/cli"
-import { atLeast, defaulted, handler, json, type Values } from "#properties/harness/cli/commands/flags.ts"
-import { requireCheckout, writeText } from "#properties/harness/engine/report/outcome.ts"
-import { Progress } from "#properties/harness/engine/report/progress.ts"
+import { atLeast, defaulted, handler, json, type Values } from "#harness/cli/commands/flags.ts"
+import { requireCheckout, writeText } from "#harness/report/outcome.ts"
+import { Progress } from "#harness/report/progress.ts"
 
 const flags = {
   seed: defaulted(Flag.Int("seed"), 1_000_003, "Seed of the campaign"),
@@ -14,8 +14,8 @@ const run = async ({ json: isJson, runs, seed }: Values<typeof flags>): Promise<
   atLeast("runs", runs, 1)
   requireCheckout("rates")
   const [{ campaign }, { judging }, { requiredAfter, ratesFile }] = await Promise.all([
-    import("#properties/harness/engine/campaign.ts"), import("#properties/harness/engine/mode/checks.ts"),
-    import("#properties/harness/engine/campaign/rates.ts")
+    import("#harness/search/campaign.ts"), import("#harness/options/checks.ts"),
+    import("#harness/search/campaign/rates.ts")
   ])
   const { options } = judging()
   const progress = new Progress()

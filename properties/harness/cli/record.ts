@@ -3,12 +3,12 @@ import { statSync, truncateSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { Effect } from "effect"
 import { Command, Flag } from "effect/cli"
-import { defaulted, handler, json, optional, toggle, type Values } from "#properties/harness/cli/commands/flags.ts"
-import { stopSignal, withTimeLimit } from "#properties/harness/engine/processes/signals.ts"
-import { BadInput, version } from "#properties/harness/engine/report/outcome.ts"
-import { showProgress, summary, whyEmpty, whyNoSnapshot } from "#properties/harness/cli/commands/record-summary.ts"
-import { CannotRecord } from "#properties/harness/judge/record/errors.ts"
-import type { Recorded } from "#properties/harness/judge/record/recorder.ts"
+import { defaulted, handler, json, optional, toggle, type Values } from "#harness/cli/commands/flags.ts"
+import { stopSignal, withTimeLimit } from "#harness/processes/signals.ts"
+import { BadInput, version } from "#harness/report/outcome.ts"
+import { showProgress, summary, whyEmpty, whyNoSnapshot } from "#harness/cli/commands/record-summary.ts"
+import { CannotRecord } from "#harness/modes/judge/record/errors.ts"
+import type { Recorded } from "#harness/modes/judge/record/recorder.ts"
 
 const units_ms: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }
 /** Node's timers fire at once beyond 2^31 ms. */
@@ -57,8 +57,8 @@ const recordWith = async (given: Values<typeof flags>, signal: AbortSignal): Pro
   const { context, keepContents, kubeconfig, namespace, out, resources = "", scenario = "", why = "" } = given
   const for_ms = given.for === undefined ? undefined : millis("for", given.for)
   const timeout_ms = millis("credential-timeout", given.credentialTimeout)
-  const recorder = await import("#properties/harness/judge/record/recorder.ts")
-  const { processHost } = await import("#properties/harness/judge/record/kubeconfig.ts")
+  const recorder = await import("#harness/modes/judge/record/recorder.ts")
+  const { processHost } = await import("#harness/modes/judge/record/kubeconfig.ts")
   const stop = withTimeLimit(signal, for_ms ?? Infinity)
   let hide = (): void => undefined
   try {

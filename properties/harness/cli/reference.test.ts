@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { helpText } from "#properties/harness/cli/command-tree.ts"
-import { cliPage, helpOf } from "#properties/harness/cli/reference.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { helpText } from "#harness/cli/command-tree.ts"
+import { cliPage, helpOf } from "#harness/cli/reference.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 it("docs/reference/cli.md is up to date (npm run generate -- cli-docs)", async () => {
   expect(readFileSync(packageFile("docs/reference/cli.md"), "utf8")).toBe(await cliPage())

@@ -1,8 +1,8 @@
 /** plimsoll replay: its flags. replay-trace.ts runs it. */
 import { Argument, Command, Flag } from "effect/cli"
-import { handler, json, optional, toggle } from "#properties/harness/cli/commands/flags.ts"
-import type { ReplayFlags } from "#properties/harness/cli/commands/replay/rerun.ts"
-import { properties } from "#properties/harness/engine/mode/shared-flags.ts"
+import { handler, json, optional, toggle } from "#harness/cli/commands/flags.ts"
+import type { ReplayFlags } from "#harness/cli/commands/replay/rerun.ts"
+import { properties } from "#harness/options/shared-flags.ts"
 
 export const replay = Command.make("replay", {
   file: Argument.String("file").pipe(Argument.withDescription("A trace or a saved input; - reads standard input")),
@@ -14,8 +14,8 @@ export const replay = Command.make("replay", {
   secretValues: toggle("secret-values", "With --to, keep the values of Secrets that the file has"),
   json
 }, handler(async ({ omit, properties, ...given }: ReplayFlags & Record<"omit" | "properties", string | undefined>) => {
-  const { loadChoice } = await import("#properties/harness/engine/mode/user-properties.ts")
+  const { loadChoice } = await import("#harness/options/user-properties.ts")
   const flags = { ...given, choice: await loadChoice({ properties }) }
-  return (await import("#properties/harness/cli/commands/replay-trace.ts")).replayFile(flags, omit)
+  return (await import("#harness/cli/commands/replay-trace.ts")).replayFile(flags, omit)
 })).pipe(
   Command.withDescription("Rerun the input of a trace, and compare the result with the trace"))

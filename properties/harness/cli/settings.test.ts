@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { withSettings } from "#properties/harness/cli/settings.ts"
-import { campaign, controller, manifests } from "#properties/harness/cli/modes.ts"
-import { settingsSchema } from "#properties/harness/manifests/settings.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { withSettings } from "#harness/cli/settings.ts"
+import { campaign, controller, manifests } from "#harness/cli/modes.ts"
+import { settingsSchema } from "#harness/manifests/settings.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { inProcess } from "#properties/testing/cli.ts"
 import { enterFileTree } from "#properties/testing/file-tree.ts"
 

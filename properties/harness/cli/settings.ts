@@ -1,24 +1,23 @@
 /** Completes a command line of `check` or `e2e` from plimsoll.yaml. */
 import { existsSync } from "node:fs"
-import { type Given, givenIn, selectedMode } from "#properties/harness/cli/mode-flags.ts"
-import { controller, e2e, manifests } from "#properties/harness/cli/modes.ts"
-import type { Mode } from "#properties/harness/engine/mode/mode.ts"
-import { reportFlags } from "#properties/harness/engine/mode/shared-flags.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import type { Settings } from "#properties/harness/manifests/settings.ts"
+import { type Given, givenIn, selectedMode } from "#harness/cli/mode-flags.ts"
+import { controller, e2e, manifests } from "#harness/cli/modes.ts"
+import type { Mode } from "#harness/options/mode.ts"
+import { reportFlags } from "#harness/options/shared-flags.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import type { Settings } from "#harness/manifests/settings.ts"
 
 const defaultFile = "plimsoll.yaml"
 
 const namesInput = (given: Given): boolean => "filename" in given || "kustomize" in given
 
 const settingsIn = async (file: string): Promise<Settings> =>
-  (await import("#properties/harness/manifests/settings.ts")).readSettings(file)
+  (await import("#harness/manifests/settings.ts")).readSettings(file)
 
 /** The settings of the file in the current directory, if they are for the input of this command. */
 const unnamedSettings = async (given: Given, isOfController: boolean): Promise<Settings | undefined> => {
   if (!existsSync(defaultFile)) return undefined
-  const { areForInput, checkUnnamedFlags, checkUnnamedServers } =
-    await import("#properties/harness/cli/unnamed-settings.ts")
+  const { areForInput, checkUnnamedFlags, checkUnnamedServers } = await import("#harness/cli/unnamed-settings.ts")
   const settings = await settingsIn(defaultFile)
   if (!namesInput(given) && !namesInput(givenIn(settings.flags)) && !isOfController) return undefined
   if (!areForInput(settings, given)) {

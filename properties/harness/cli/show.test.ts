@@ -1,14 +1,14 @@
 /** Explanations of real violations, of planted bugs. */
 import { expect, it } from "vitest"
-import { judging, record } from "#properties/harness/engine/mode/checks.ts"
-import { readSavedInput } from "#properties/harness/engine/mode/stored.ts"
-import { campaignFinding } from "#properties/harness/engine/campaign/mode/finding.ts"
-import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { partsOf } from "#properties/harness/engine/bugs/catalogue.ts"
+import { judging, record } from "#harness/options/checks.ts"
+import { readSavedInput } from "#harness/saved/stored.ts"
+import { campaignFinding } from "#harness/counterexample/finding.ts"
+import { decodeRunInput } from "#harness/generate/run-input.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { partsOf } from "#harness/bugs/catalogue.ts"
 import { inProcess } from "#properties/testing/cli.ts"
 import { decodeTrace } from "#traces/format.ts"
-import { explainTrace } from "#properties/harness/engine/explain.ts"
+import { explainTrace } from "#harness/explain.ts"
 
 it("a missed deadline is explained by the event that started it", () => {
   const kept = readSavedInput(new URL("../../../traces/bugs/sch-03.json", import.meta.url).pathname)

@@ -1,8 +1,8 @@
 /** plimsoll show: its flags. commands/show/trace.ts runs it. */
 import { Argument, Command, Flag } from "effect/cli"
-import { handler, json, optional, toggle } from "#properties/harness/cli/commands/flags.ts"
-import type { ShowFlags } from "#properties/harness/cli/commands/show/trace.ts"
-import { coversFlag, keepContentsFlag } from "#properties/harness/engine/mode/shared-flags.ts"
+import { handler, json, optional, toggle } from "#harness/cli/commands/flags.ts"
+import type { ShowFlags } from "#harness/cli/commands/show/trace.ts"
+import { coversFlag, keepContentsFlag } from "#harness/options/shared-flags.ts"
 
 export const show = Command.make("show", {
   file: Argument.String("file").pipe(Argument.withDescription(
@@ -31,5 +31,5 @@ export const show = Command.make("show", {
     "Write a session of plimsoll serve as a scenario to this file (default: print the trace)"),
   json
 }, handler(async (given: ShowFlags) =>
-  (await import("#properties/harness/cli/commands/show/trace.ts")).show(given))).pipe(
+  (await import("#harness/cli/commands/show/trace.ts")).show(given))).pipe(
   Command.withDescription("Print or explain a trace, or run kubectl against any moment of it"))

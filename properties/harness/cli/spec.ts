@@ -1,8 +1,8 @@
 /** plimsoll spec: exports the specification for implementations in other languages. */
 import { join } from "node:path"
 import { Command, Flag } from "effect/cli"
-import { handler, json, type Values } from "#properties/harness/cli/commands/flags.ts"
-import { BadInput, version } from "#properties/harness/engine/report/outcome.ts"
+import { handler, json, type Values } from "#harness/cli/commands/flags.ts"
+import { BadInput, version } from "#harness/report/outcome.ts"
 
 const flags = {
   out: Flag.String("out").pipe(Flag.withMetavar("DIR"),
@@ -12,8 +12,8 @@ const flags = {
 
 const run = async ({ json: isJson, out }: Values<typeof flags>): Promise<number> => {
   if (out === "") throw new BadInput({ message: "--out needs a directory" })
-  const { indexPath, specFiles, specFormat } = await import("#properties/harness/spec/spec.ts")
-  const { writeExport } = await import("#properties/harness/spec/spec-directory.ts")
+  const { indexPath, specFiles, specFormat } = await import("#harness/spec/spec.ts")
+  const { writeExport } = await import("#harness/spec/spec-directory.ts")
   const files = specFiles()
   const removed = writeExport(out, files)
   const index = join(out, indexPath)

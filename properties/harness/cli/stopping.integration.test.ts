@@ -4,7 +4,7 @@ import { once } from "node:events"
 import { globSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { inProcess, launcher, newDirectory } from "#properties/testing/cli.ts"
 
 const application = packageFile("examples/scenario/app.yaml")

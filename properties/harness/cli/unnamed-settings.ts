@@ -4,12 +4,12 @@
  */
 import { lstatSync, readdirSync, realpathSync, statSync } from "node:fs"
 import { basename, dirname, join, relative, resolve, sep } from "node:path"
-import type { Given } from "#properties/harness/cli/mode-flags.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { isExpectationsFile } from "#properties/harness/engine/files/expectations.ts"
-import { isBelow } from "#properties/harness/engine/files/paths.ts"
-import { isOwnReport } from "#properties/harness/engine/report/destinations.ts"
-import type { Settings } from "#properties/harness/manifests/settings.ts"
+import type { Given } from "#harness/cli/mode-flags.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { isExpectationsFile } from "#harness/files/expectations.ts"
+import { isBelow } from "#harness/files/paths.ts"
+import { isOwnReport } from "#harness/report/destinations.ts"
+import type { Settings } from "#harness/manifests/settings.ts"
 
 /** Returns what the value asks for beyond the rights of an unnamed file. */
 type Rule = (value: unknown) => string | undefined

@@ -1,26 +1,26 @@
 /** The commands that give a verdict, each with its modes. */
 import { Flag } from "effect/cli"
-import type { VerdictCommand } from "#properties/harness/cli/dispatch.ts"
-import { type Given, valuesOf } from "#properties/harness/cli/mode-flags.ts"
-import { withSettings } from "#properties/harness/cli/settings.ts"
-import { handler } from "#properties/harness/cli/commands/flags.ts"
-import { loadSearcher } from "#properties/harness/cli/load-searcher.ts"
-import * as modes from "#properties/harness/cli/modes.ts"
-import { envtestFlags } from "#properties/harness/serve/envtest/flags.ts"
-import { reportFlags } from "#properties/harness/engine/mode/shared-flags.ts"
-import { preferSmallHeap } from "#properties/harness/external/server/small-heap.ts"
+import type { VerdictCommand } from "#harness/cli/dispatch.ts"
+import { type Given, valuesOf } from "#harness/cli/mode-flags.ts"
+import { withSettings } from "#harness/cli/settings.ts"
+import { handler } from "#harness/cli/commands/flags.ts"
+import { loadSearcher } from "#harness/cli/load-searcher.ts"
+import * as modes from "#harness/cli/modes.ts"
+import { envtestFlags } from "#harness/modes/serve/envtest/flags.ts"
+import { reportFlags } from "#harness/options/shared-flags.ts"
+import { preferSmallHeap } from "#harness/external/server/small-heap.ts"
 
 const actAsWorker = handler(async (task: string) => {
-  if (task === "manifests") await (await import("#properties/harness/manifests/worker.ts")).serveParent()
-  else if (task === "controller") await (await import("#properties/harness/controller/worker.ts")).serveParent()
-  else if (task === "component") await (await import("#properties/harness/component/worker.ts")).serveParent()
-  else await (await import("#properties/harness/engine/campaign/mode/worker.ts")).actAsWorker(task, loadSearcher)
+  if (task === "manifests") await (await import("#harness/modes/manifests/worker.ts")).serveParent()
+  else if (task === "controller") await (await import("#harness/modes/controller/worker.ts")).serveParent()
+  else if (task === "component") await (await import("#harness/modes/component/worker.ts")).serveParent()
+  else await (await import("#harness/search/worker.ts")).actAsWorker(task, loadSearcher)
   return 0
 })
 
 const actAsApiServer = handler(async (given: Given) => {
   preferSmallHeap()
-  const server = await import("#properties/harness/serve/envtest/api-server.ts")
+  const server = await import("#harness/modes/serve/envtest/api-server.ts")
   return server.actAsApiServer(valuesOf(envtestFlags, given), valuesOf(reportFlags, given).out)
 })
 
@@ -29,7 +29,7 @@ const printAssetsPath = handler(async (given: Given) => {
   for (const key of ["junit", "sarif", "markdown", "verbose"]) {
     if (key in given) console.error(`plimsoll: warning: --${key} has no effect with --print-path`)
   }
-  const { writeLastingAssets } = await import("#properties/harness/serve/envtest/run.ts")
+  const { writeLastingAssets } = await import("#harness/modes/serve/envtest/run.ts")
   const path = await writeLastingAssets(valuesOf(envtestFlags, given), out)
   console.log(json ? JSON.stringify({ path }) : path)
   return 0

@@ -7,13 +7,13 @@
  * `beliefs`, `rollouts`, `model-check` and `openb` compare this one. --openb is a directory with the two tables of that
  * trace. With --manifests and --base, `manifests` compares the cost of checking that file.
  */
-import "#properties/harness/engine/run/v8.ts"
+import "#harness/run/v8.ts"
 import { existsSync } from "node:fs"
 import { resolve } from "node:path"
-import { campaignBench, mainOf } from "#properties/harness/dev/bench/campaign.ts"
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
-import { tablesIn, wholeWorkloadBench, workloadBench } from "#properties/harness/dev/bench/workload.ts"
-import { meetsBound, meetsGoal, resultLine } from "#properties/harness/dev/bench/result-line.ts"
+import { campaignBench, mainOf } from "#harness/dev/bench/campaign.ts"
+import type { Measured } from "#harness/dev/bench/measured.ts"
+import { tablesIn, wholeWorkloadBench, workloadBench } from "#harness/dev/bench/workload.ts"
+import { meetsBound, meetsGoal, resultLine } from "#harness/dev/bench/result-line.ts"
 
 const args = process.argv.slice(2)
 const flags = ["--json", "--only", "--base", "--openb", "--manifests"]
@@ -45,43 +45,43 @@ const print = (line: string): void => {
   if (!asJson) console.log(line)
 }
 const benches: Readonly<Record<string, () => Promise<ReadonlyArray<Measured>>>> = {
-  kernel: async () => (await import("#properties/harness/dev/bench/kernel.ts")).kernelBench(),
-  cluster: async () => (await import("#properties/harness/dev/bench/cluster.ts")).clusterBench(),
-  paired: async () => (await import("#properties/harness/dev/bench/paired.ts")).pairedBench(resolve(base!)),
+  kernel: async () => (await import("#harness/dev/bench/kernel.ts")).kernelBench(),
+  cluster: async () => (await import("#harness/dev/bench/cluster.ts")).clusterBench(),
+  paired: async () => (await import("#harness/dev/bench/paired.ts")).pairedBench(resolve(base!)),
   campaign: async () => campaignBench(base),
-  finding: async () => (await import("#properties/harness/dev/bench/finding.ts")).findingBench(base!),
-  beliefs: async () => (await import("#properties/harness/dev/bench/beliefs.ts")).beliefsBench(resolve(base!)),
-  scenarios: async () => (await import("#properties/harness/dev/bench/scenarios.ts")).scenariosBench(resolve(base!)),
-  manifests: async () => (await import("#properties/harness/dev/bench/manifests.ts")).manifestsBench(manifests, base),
-  controller: async () => (await import("#properties/harness/dev/bench/controller.ts")).controllerBench(base!),
-  polling: async () => (await import("#properties/harness/dev/bench/controller.ts")).pollingBench(),
-  forecast: async () => (await import("#properties/harness/dev/bench/forecast.ts")).forecastBench(resolve(base!)),
-  layer: async () => (await import("#properties/harness/dev/bench/layer.ts")).layerBench(),
-  etcd: async () => (await import("#properties/harness/dev/bench/etcd.ts")).etcdBench(),
+  finding: async () => (await import("#harness/dev/bench/finding.ts")).findingBench(base!),
+  beliefs: async () => (await import("#harness/dev/bench/beliefs.ts")).beliefsBench(resolve(base!)),
+  scenarios: async () => (await import("#harness/dev/bench/scenarios.ts")).scenariosBench(resolve(base!)),
+  manifests: async () => (await import("#harness/dev/bench/manifests.ts")).manifestsBench(manifests, base),
+  controller: async () => (await import("#harness/dev/bench/controller.ts")).controllerBench(base!),
+  polling: async () => (await import("#harness/dev/bench/controller.ts")).pollingBench(),
+  forecast: async () => (await import("#harness/dev/bench/forecast.ts")).forecastBench(resolve(base!)),
+  layer: async () => (await import("#harness/dev/bench/layer.ts")).layerBench(),
+  etcd: async () => (await import("#harness/dev/bench/etcd.ts")).etcdBench(),
   kubelet: async () =>
-    (await import("#properties/harness/dev/bench/adapter.ts")).adapterBench("kubelet", 14, { least: 90 }),
-  "kube-proxy": async () => (await import("#properties/harness/dev/bench/adapter.ts")).adapterBench("kube-proxy"),
+    (await import("#harness/dev/bench/adapter.ts")).adapterBench("kubelet", 14, { least: 90 }),
+  "kube-proxy": async () => (await import("#harness/dev/bench/adapter.ts")).adapterBench("kube-proxy"),
   cloud: async () =>
-    (await import("#properties/harness/dev/bench/adapter.ts")).adapterBench("cloud-controller-manager"),
-  suites: async () => (await import("#properties/harness/dev/bench/suite.ts")).suitesBench(),
-  "suite-real-time": async () => (await import("#properties/harness/dev/bench/suite.ts")).realTimeSuiteBench(),
-  confirm: async () => (await import("#properties/harness/dev/bench/confirm.ts")).confirmBench(),
-  "real-search": async () => (await import("#properties/harness/dev/bench/real-search.ts")).realSearchBench(),
-  traffic: async () => (await import("#properties/harness/dev/bench/traffic.ts")).trafficBench(),
-  size: async () => (await import("#properties/harness/dev/bench/size.ts")).sizeBench(500),
-  "size-limit": async () => (await import("#properties/harness/dev/bench/size.ts")).sizeLimitBench(),
+    (await import("#harness/dev/bench/adapter.ts")).adapterBench("cloud-controller-manager"),
+  suites: async () => (await import("#harness/dev/bench/suite.ts")).suitesBench(),
+  "suite-real-time": async () => (await import("#harness/dev/bench/suite.ts")).realTimeSuiteBench(),
+  confirm: async () => (await import("#harness/dev/bench/confirm.ts")).confirmBench(),
+  "real-search": async () => (await import("#harness/dev/bench/real-search.ts")).realSearchBench(),
+  traffic: async () => (await import("#harness/dev/bench/traffic.ts")).trafficBench(),
+  size: async () => (await import("#harness/dev/bench/size.ts")).sizeBench(500),
+  "size-limit": async () => (await import("#harness/dev/bench/size.ts")).sizeLimitBench(),
   openb: async () => workloadBench(openb!, base),
   "openb-whole": async () => wholeWorkloadBench(openb!),
-  answers: async () => (await import("#properties/harness/dev/bench/api-responses.ts")).answersBench(print),
-  decisions: async () => (await import("#properties/harness/dev/bench/decisions.ts")).decisionsBench(print),
-  judge: async () => (await import("#properties/harness/dev/bench/judge.ts")).judgeBench(),
-  rollouts: async () => (await import("#properties/harness/dev/bench/rollouts.ts")).rolloutsBench(resolve(base!)),
+  answers: async () => (await import("#harness/dev/bench/api-responses.ts")).answersBench(print),
+  decisions: async () => (await import("#harness/dev/bench/decisions.ts")).decisionsBench(print),
+  judge: async () => (await import("#harness/dev/bench/judge.ts")).judgeBench(),
+  rollouts: async () => (await import("#harness/dev/bench/rollouts.ts")).rolloutsBench(resolve(base!)),
   "model-check": async () =>
-    (await import("#properties/harness/dev/bench/model-check.ts")).modelCheckBench(resolve(base!)),
-  search: async () => (await import("#properties/harness/dev/bench/search.ts")).searchBench(console.error),
-  serve: async () => (await import("#properties/harness/dev/bench/serve.ts")).serveBench(),
-  moment: async () => (await import("#properties/harness/dev/bench/moment.ts")).momentBench(),
-  viewer: async () => (await import("#properties/harness/dev/bench/viewer.ts")).viewerBench()
+    (await import("#harness/dev/bench/model-check.ts")).modelCheckBench(resolve(base!)),
+  search: async () => (await import("#harness/dev/bench/search.ts")).searchBench(console.error),
+  serve: async () => (await import("#harness/dev/bench/serve.ts")).serveBench(),
+  moment: async () => (await import("#harness/dev/bench/moment.ts")).momentBench(),
+  viewer: async () => (await import("#harness/dev/bench/viewer.ts")).viewerBench()
 }
 
 const only = args.includes("--only") ? args[args.indexOf("--only") + 1] : undefined
@@ -99,7 +99,7 @@ if (partsThatNeedBase.includes(only ?? "") && base === undefined) {
   console.error(`bench: --only ${only} needs --base DIR`)
   process.exit(64)
 }
-const unmet = only === "serve" && (await import("#properties/harness/dev/bench/serve-processes.ts")).unmetRequirement()
+const unmet = only === "serve" && (await import("#harness/dev/bench/serve-processes.ts")).unmetRequirement()
 if (typeof unmet === "string") {
   console.error(`bench: --only serve ${unmet}`)
   process.exit(64)

@@ -2,7 +2,7 @@
 import { cpSync, readFileSync, rmSync, symlinkSync } from "node:fs"
 import { join } from "node:path"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 
 describe.each(["claims", "api", "manifests", "fields", "replay"])("%s", (folder) => {

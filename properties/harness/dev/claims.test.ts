@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process"
 import { describe, expect, it } from "vitest"
-import { stepText } from "#properties/harness/engine/run/script/narration.ts"
-import { runInputFor } from "#properties/harness/manifests/application/run-input.ts"
-import { runTrial, type TrialOptions } from "#properties/harness/manifests/application/trial.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
-import { scenarioAt } from "#properties/harness/manifests/scenario.ts"
+import { stepText } from "#harness/run/script/narration.ts"
+import { runInputFor } from "#harness/manifests/application/run-input.ts"
+import { runTrial, type TrialOptions } from "#harness/manifests/application/trial.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { parseDocuments } from "#harness/files/documents.ts"
+import { scenarioAt } from "#harness/scenario.ts"
 import { sometimes } from "#properties/framework/property.ts"
 
 const read = (given: object, command: ReadonlyArray<string> = []) => {

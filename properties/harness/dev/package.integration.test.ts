@@ -7,7 +7,7 @@ import { globSync } from "tinyglobby"
 import { beforeAll, describe, expect, it } from "vitest"
 import { newDirectory } from "#properties/testing/cli.ts"
 import { sourceCopy } from "#properties/testing/source-copy.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { itUnlessSampled, sampleOf } from "#properties/testing/sample.ts"
 
 const { devDependencies, exports } = JSON.parse(readFileSync(packageFile("package.json"), "utf8"))
@@ -106,7 +106,7 @@ describe("the tarball", () => {
   it("has the whole corpus, runs a shard of it, and checks its own determinism", () => {
     expect(succeeds(project, outside, `${plimsoll} check --seed 1 --runs 1 --shard 1/16 --out shard`))
       .toContain("1 from the corpus")
-    const corpus = globSync(["traces/regressions/*.json", "properties/harness/engine/generators/corpus.ndjson"],
+    const corpus = globSync(["traces/regressions/*.json", "properties/harness/generate/corpus.ndjson"],
       { cwd: packageFile(".") })
     expect(Object.keys(fromTarball.files)).toEqual(expect.arrayContaining(corpus))
     succeeds(project, outside, `${plimsoll} check --seed 1 --runs 1 --no-examples --self-check`)

@@ -1,7 +1,7 @@
 /** The modules and names that users may import. Removing one needs an upgrade step in the changelog. */
 import { globSync, readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 const surface: Readonly<Record<string, string>> = {
   plimsoll: `

@@ -1,7 +1,7 @@
 /** The parts of a report about the statements of a Go program that ran. */
 import { basename, dirname } from "node:path"
-import { count, plural } from "#properties/harness/engine/counts.ts"
-import { type ChangedFile, type ChangedLines, changedLines } from "#properties/harness/external/go/changed-lines.ts"
+import { count, plural } from "#harness/counts.ts"
+import { type ChangedFile, type ChangedLines, changedLines } from "#harness/external/go/changed-lines.ts"
 import {
   type CoveredBlock,
   isGenerated,
@@ -12,10 +12,10 @@ import {
   shareOf,
   type UnreachedFunction,
   unreachedFunctions
-} from "#properties/harness/external/go/coverage.ts"
-import { writeText } from "#properties/harness/engine/report/outcome.ts"
-import { type OutputDirectory, writtenIfPossible } from "#properties/harness/engine/report/output-directory.ts"
-import { limited } from "#properties/harness/engine/report/summary.ts"
+} from "#harness/external/go/coverage.ts"
+import { writeText } from "#harness/report/outcome.ts"
+import { type OutputDirectory, writtenIfPossible } from "#harness/report/output-directory.ts"
+import { limited } from "#harness/report/summary.ts"
 
 /** Generated files count only in the profile and among the changed lines. */
 export interface CodeCoverage extends Share {

@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs"
 import { homedir } from "node:os"
 import { dirname, join } from "node:path"
-import { withheldVariables } from "#properties/harness/external/program-environment.ts"
+import { withheldVariables } from "#harness/external/program-environment.ts"
 
 /** What `go run`, a Python package of `pip install --user`, and the version managers look for below the home. */
 const toolchainPaths = [

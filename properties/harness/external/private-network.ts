@@ -9,8 +9,8 @@ import { once } from "node:events"
 import { Agent } from "node:https"
 import type { Server, Socket } from "node:net"
 import { connect as connectTls, type ConnectionOptions } from "node:tls"
-import { childEnvironment } from "#properties/harness/engine/processes/environment.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import { childEnvironment } from "#harness/processes/environment.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
 
 const holderScript = `
 const net = require("node:net")

@@ -1,7 +1,7 @@
 /** The output of a run's external processes, as a file beside its trace. Only its owner can read it, as the trace. */
 import { closeSync, openSync, rmSync, writeFileSync } from "node:fs"
-import { describeFileError } from "#properties/harness/engine/files/bad-input.ts"
-import { warn } from "#properties/harness/engine/report/output-directory.ts"
+import { describeFileError } from "#harness/files/bad-input.ts"
+import { warn } from "#harness/report/output-directory.ts"
 
 /** The file is created by its first line. A failure to write it does not end the run. */
 export class ProcessLog {

@@ -1,5 +1,5 @@
 /** The variables that a user's program inherits. The others may be credentials of real services. */
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
 
 /** Its value is the JSON of the names after --env. Worker processes inherit it, and they start programs too. */
 const namedVariable = "PLIMSOLL_NAMED_VARIABLES"

@@ -1,5 +1,5 @@
 /** The flags that say how a user's program is built, on which clock it runs, and what it can reach. */
-import { choice, defaulted, list, number, text, toggle, type ValuesOf } from "#properties/harness/engine/mode/mode.ts"
+import { choice, defaulted, list, number, text, toggle, type ValuesOf } from "#harness/options/mode.ts"
 
 /** What a program may have beyond its simulated cluster. */
 export const isolationFlags = {

@@ -1,21 +1,16 @@
 /** Says which properties of a replaced component were checked, and why the others were not. */
 import { componentsIn, type Replaced } from "#model/events/replaceable.ts"
-import { isObservable } from "#properties/etcd/external.ts"
-import {
-  type CaseCount,
-  type CaseCounts,
-  checkedOf,
-  unexercisedReason
-} from "#properties/harness/engine/check/cases.ts"
-import { simulatorOnly } from "#properties/harness/engine/check/needs.ts"
-import { plural, sumOf } from "#properties/harness/engine/counts.ts"
-import { type Claim, type Report } from "#properties/harness/engine/report/report.ts"
-import type { ReplacedReport } from "#properties/harness/external/server/verdict.ts"
-import { internalProperties } from "#properties/internal.ts"
-import { differenceFacts } from "#properties/harness/engine/report/release-differences.ts"
+import { isObservable } from "#properties/kubernetes/etcd/external.ts"
+import { type CaseCount, type CaseCounts, checkedOf, unexercisedReason } from "#harness/checks/cases.ts"
+import { simulatorOnly } from "#harness/checks/needs.ts"
+import { plural, sumOf } from "#harness/counts.ts"
+import { type Claim, type Report } from "#harness/report/report.ts"
+import type { ReplacedReport } from "#harness/external/server/verdict.ts"
+import { internalProperties } from "#properties/kubernetes/internal.ts"
+import { differenceFacts } from "#harness/report/release-differences.ts"
 import { knownDefects } from "#properties/known-defects.ts"
 import type { Property } from "#properties/framework/property.ts"
-import { isCheckable, propertiesOf, unmetNeeds } from "#properties/replaced.ts"
+import { isCheckable, propertiesOf, unmetNeeds } from "#properties/kubernetes/replaced.ts"
 import { type Source, sources } from "#properties/framework/required-events.ts"
 import { specifiedName } from "#model/controllers/names.ts"
 

@@ -5,22 +5,13 @@
 import type { Warning } from "#model/events/steps.ts"
 import { locate } from "#model/kinds/catalogue.ts"
 import { nearestHint } from "#properties/framework/nearest-name.ts"
-import { releaseOf } from "#properties/harness/engine/objects/marks.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
-import { valuesAt } from "#properties/harness/manifests/application/objects.ts"
-import {
-  type Prepared,
-  type PrepareOptions,
-  systemNamespaces
-} from "#properties/harness/manifests/application/prepare.ts"
-import type { Repository } from "#properties/harness/manifests/gitops.ts"
-import { predecessorsOf, successorsOf } from "#properties/harness/manifests/gitops/order.ts"
-import {
-  type Manifests,
-  nameOfDeclaration,
-  type Release,
-  textAt
-} from "#properties/harness/manifests/gitops/release.ts"
+import { releaseOf } from "#harness/objects/marks.ts"
+import { subjectOf } from "#harness/run/script/awaiting.ts"
+import { valuesAt } from "#harness/manifests/application/objects.ts"
+import { type Prepared, type PrepareOptions, systemNamespaces } from "#harness/manifests/application/prepare.ts"
+import type { Repository } from "#harness/manifests/gitops.ts"
+import { predecessorsOf, successorsOf } from "#harness/manifests/gitops/order.ts"
+import { type Manifests, nameOfDeclaration, type Release, textAt } from "#harness/manifests/gitops/release.ts"
 
 const id = "manifest.assumed-object"
 

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { build } from "#impl/cluster.ts"
-import { clusterFor, readClusterDescription } from "#properties/harness/manifests/cluster-description.ts"
+import { clusterFor, readClusterDescription } from "#harness/manifests/cluster-description.ts"
 
 const deployment = (name: string, replicas: number, spec: object) => ({
   apiVersion: "apps/v1", kind: "Deployment", metadata: { name },

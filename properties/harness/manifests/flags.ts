@@ -1,15 +1,6 @@
 /** The flags of `check -f`. */
 import { platformNames } from "#properties/application/forecast/platforms.ts"
-import {
-  choice,
-  defaulted,
-  integer,
-  list,
-  number,
-  text,
-  toggle,
-  type ValuesOf
-} from "#properties/harness/engine/mode/mode.ts"
+import { choice, defaulted, integer, list, number, text, toggle, type ValuesOf } from "#harness/options/mode.ts"
 import {
   applicationFlags,
   confirm,
@@ -24,7 +15,7 @@ import {
   selectionFlags,
   shrinkSeconds,
   strict
-} from "#properties/harness/engine/mode/shared-flags.ts"
+} from "#harness/options/shared-flags.ts"
 
 export const manifestsFlags = {
   filename: filename("The manifests, a Helm chart, a kustomization, or a snapshot of a cluster"),

@@ -1,6 +1,6 @@
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
-import { chooseRelease } from "#properties/harness/manifests/kubernetes-release.ts"
+import { chooseRelease } from "#harness/manifests/kubernetes-release.ts"
 import { casesOf, copyOfCases, inDirectory } from "#properties/testing/cases.ts"
 
 it("the user's release comes first, then the control plane's, then the newest Node's", () => {

@@ -8,11 +8,11 @@ import {
   laterPatchWithout,
   nearestKnownRelease
 } from "#model/kinds/releases.ts"
-import { laterReleaseDoubt, releaseCaveat, releaseText } from "#properties/harness/engine/mode/kubernetes-flag.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
-import { type ClusterDescription, releaseNamed } from "#properties/harness/manifests/cluster-description/schema.ts"
-import type { FieldUse } from "#properties/harness/manifests/fields/uses.ts"
+import { laterReleaseDoubt, releaseCaveat, releaseText } from "#harness/options/kubernetes-flag.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
+import { type ClusterDescription, releaseNamed } from "#harness/manifests/cluster-description/schema.ts"
+import type { FieldUse } from "#harness/manifests/fields/uses.ts"
 
 export interface ReleaseEvidence {
   /** What the user has asked for. */

@@ -2,14 +2,14 @@
 import { existsSync, statSync } from "node:fs"
 import { join } from "node:path"
 import { isDynamicPattern } from "tinyglobby"
-import type { Prepared } from "#properties/harness/manifests/application/prepare.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { type Checkout, withCheckout } from "#properties/harness/engine/files/git-revision.ts"
-import { inputPath } from "#properties/harness/manifests/render.ts"
-import { supplyDependencies } from "#properties/harness/manifests/render/dependencies.ts"
-import { type Allowed, allowedBy } from "#properties/harness/manifests/render/allowed.ts"
-import { contentsOf } from "#properties/harness/manifests/render/directory.ts"
-import { isStream, type Origin } from "#properties/harness/manifests/scenario/write.ts"
+import type { Prepared } from "#harness/manifests/application/prepare.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { type Checkout, withCheckout } from "#harness/files/git-revision.ts"
+import { inputPath } from "#harness/manifests/render.ts"
+import { supplyDependencies } from "#harness/manifests/render/dependencies.ts"
+import { type Allowed, allowedBy } from "#harness/manifests/render/allowed.ts"
+import { contentsOf } from "#harness/manifests/render/directory.ts"
+import { isStream, type Origin } from "#harness/scenario/write.ts"
 
 type Flags = Origin["flags"]
 

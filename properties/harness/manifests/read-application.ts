@@ -1,14 +1,14 @@
 /** Reads the application that the flags of `check -f` name. */
-import { prepare, type Prepared } from "#properties/harness/manifests/application/prepare.ts"
-import { readClusterDescription } from "#properties/harness/manifests/cluster-description.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import type { ClusterDescription } from "#properties/harness/manifests/cluster-description/schema.ts"
-import { readManifestsSync } from "#properties/harness/manifests/render.ts"
-import { kustomizationIn } from "#properties/harness/manifests/render/kustomize.ts"
-import type { Origin } from "#properties/harness/manifests/scenario/write.ts"
-import type { ChartOptions } from "#properties/harness/manifests/render/helm.ts"
-import { versionInFlag } from "#properties/harness/engine/mode/kubernetes-flag.ts"
-import { releaseOfDescription, withStatedRelease } from "#properties/harness/manifests/kubernetes-release.ts"
+import { prepare, type Prepared } from "#harness/manifests/application/prepare.ts"
+import { readClusterDescription } from "#harness/manifests/cluster-description.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import type { ClusterDescription } from "#harness/manifests/cluster-description/schema.ts"
+import { readManifestsSync } from "#harness/manifests/render.ts"
+import { kustomizationIn } from "#harness/manifests/render/kustomize.ts"
+import type { Origin } from "#harness/scenario/write.ts"
+import type { ChartOptions } from "#harness/manifests/render/helm.ts"
+import { versionInFlag } from "#harness/options/kubernetes-flag.ts"
+import { releaseOfDescription, withStatedRelease } from "#harness/manifests/kubernetes-release.ts"
 
 export type InputFlags = Origin["flags"] & {
   readonly kustomize?: ReadonlyArray<string>

@@ -1,9 +1,9 @@
 /** What the report says about the releases of a GitOps repository. */
-import { count, plural } from "#properties/harness/engine/counts.ts"
-import type { Report } from "#properties/harness/engine/report/report.ts"
-import type { Selection } from "#properties/harness/manifests/changed-releases.ts"
-import { refusalsIn } from "#properties/harness/manifests/gitops/refused-objects.ts"
-import type { Release } from "#properties/harness/manifests/gitops/release.ts"
+import { count, plural } from "#harness/counts.ts"
+import type { Report } from "#harness/report/report.ts"
+import type { Selection } from "#harness/manifests/changed-releases.ts"
+import { refusalsIn } from "#harness/manifests/gitops/refused-objects.ts"
+import type { Release } from "#harness/manifests/gitops/release.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
 export interface ReleaseCounts {

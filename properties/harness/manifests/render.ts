@@ -1,25 +1,20 @@
 /** Reads Kubernetes manifests from files, directories, standard input, Helm charts and kustomizations. */
 import { existsSync, statSync } from "node:fs"
 import { basename, dirname } from "node:path"
-import { BadInput, nameOf } from "#properties/harness/engine/files/bad-input.ts"
-import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
-import { findFiles, identityOf } from "#properties/harness/engine/files/paths.ts"
-import { readText } from "#properties/harness/engine/files/text.ts"
-import {
-  contentsOf,
-  manifestsIfAny,
-  type Part,
-  refuseAlternatives
-} from "#properties/harness/manifests/render/directory.ts"
-import { type ChartOptions, isChart, renderChart } from "#properties/harness/manifests/render/helm.ts"
+import { BadInput, nameOf } from "#harness/files/bad-input.ts"
+import { parseDocuments } from "#harness/files/documents.ts"
+import { findFiles, identityOf } from "#harness/files/paths.ts"
+import { readText } from "#harness/files/text.ts"
+import { contentsOf, manifestsIfAny, type Part, refuseAlternatives } from "#harness/manifests/render/directory.ts"
+import { type ChartOptions, isChart, renderChart } from "#harness/manifests/render/helm.ts"
 import {
   buildKustomization,
   type BuildOptions,
   kustomizationIn,
   kustomizationNames
-} from "#properties/harness/manifests/render/kustomize.ts"
-import { droppedFrom, forApply, type Manifest, objectsIn } from "#properties/harness/manifests/render/manifest.ts"
-import { documentsIn } from "#properties/harness/manifests/render/exports.ts"
+} from "#harness/manifests/render/kustomize.ts"
+import { droppedFrom, forApply, type Manifest, objectsIn } from "#harness/manifests/render/manifest.ts"
+import { documentsIn } from "#harness/manifests/render/exports.ts"
 
 const skippedNames_max = 5
 

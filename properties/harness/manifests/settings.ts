@@ -2,14 +2,14 @@
 import { existsSync } from "node:fs"
 import { dirname, isAbsolute, join } from "node:path"
 import { Schema } from "effect"
-import type { Waiver } from "#properties/harness/manifests/application/read-waivers.ts"
-import { manifestsFlags } from "#properties/harness/manifests/flags.ts"
-import type { FlagSpec, FlagSpecs, FlagValue } from "#properties/harness/engine/mode/mode.ts"
-import { reportFlags } from "#properties/harness/engine/mode/shared-flags.ts"
-import { decodeAt, readOwnDocuments } from "#properties/harness/engine/files/decode.ts"
-import { badInputAt } from "#properties/harness/engine/files/documents.ts"
-import { type WorldPlan, worldSettings } from "#properties/harness/manifests/world-settings.ts"
-import { Release, releaseNamed } from "#properties/harness/manifests/cluster-description/schema.ts"
+import type { Waiver } from "#harness/manifests/application/read-waivers.ts"
+import { manifestsFlags } from "#harness/manifests/flags.ts"
+import type { FlagSpec, FlagSpecs, FlagValue } from "#harness/options/mode.ts"
+import { reportFlags } from "#harness/options/shared-flags.ts"
+import { decodeAt, readOwnDocuments } from "#harness/files/decode.ts"
+import { badInputAt } from "#harness/files/documents.ts"
+import { type WorldPlan, worldSettings } from "#harness/manifests/world-settings.ts"
+import { Release, releaseNamed } from "#harness/manifests/cluster-description/schema.ts"
 
 export interface Settings {
   /** Paths are relative to the current directory, as on a command line. */

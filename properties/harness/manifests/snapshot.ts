@@ -9,40 +9,40 @@ import { zoneLabel } from "#model/objects/taints.ts"
 import { workloadOf } from "#properties/application/forecast/workloads.ts"
 import { ApplicationState } from "#properties/application/state.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
-import { count } from "#properties/harness/engine/counts.ts"
-import { BadInput, nameOf as fileName } from "#properties/harness/engine/files/bad-input.ts"
-import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { placedLater } from "#properties/harness/manifests/scenario.ts"
-import { readParts } from "#properties/harness/manifests/render.ts"
-import { forApply, type Manifest } from "#properties/harness/manifests/render/manifest.ts"
-import { isStored } from "#properties/harness/judge/read/observations.ts"
-import { assumptionsOf, whyUnmodelled } from "#properties/harness/manifests/snapshot/unmodelled.ts"
-import { describedNodes, type Nodes } from "#properties/harness/manifests/snapshot/nodes.ts"
-import { type ClusterState, type Found, readClusterState } from "#properties/harness/manifests/snapshot/read.ts"
-import { withRevisions } from "#properties/harness/manifests/snapshot/revisions.ts"
-import { type Contents, NumberedStandIns } from "#properties/harness/manifests/snapshot/stand-ins.ts"
-import { asStored, type Times } from "#properties/harness/manifests/snapshot/stored.ts"
-import { absentNodes, suppliedFor, withProvisioners } from "#properties/harness/manifests/snapshot/supplied.ts"
-import { withResolvedReferences } from "#properties/harness/manifests/snapshot/uids.ts"
-import { withOperator } from "#properties/harness/manifests/snapshot/operators.ts"
+import { count } from "#harness/counts.ts"
+import { BadInput, nameOf as fileName } from "#harness/files/bad-input.ts"
+import type { Topology } from "#harness/generate/run-input.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { placedLater } from "#harness/scenario.ts"
+import { readParts } from "#harness/manifests/render.ts"
+import { forApply, type Manifest } from "#harness/manifests/render/manifest.ts"
+import { isStored } from "#harness/recordings/read/observations.ts"
+import { assumptionsOf, whyUnmodelled } from "#harness/manifests/snapshot/unmodelled.ts"
+import { describedNodes, type Nodes } from "#harness/manifests/snapshot/nodes.ts"
+import { type ClusterState, type Found, readClusterState } from "#harness/manifests/snapshot/read.ts"
+import { withRevisions } from "#harness/manifests/snapshot/revisions.ts"
+import { type Contents, NumberedStandIns } from "#harness/manifests/snapshot/stand-ins.ts"
+import { asStored, type Times } from "#harness/manifests/snapshot/stored.ts"
+import { absentNodes, suppliedFor, withProvisioners } from "#harness/manifests/snapshot/supplied.ts"
+import { withResolvedReferences } from "#harness/manifests/snapshot/uids.ts"
+import { withOperator } from "#harness/manifests/snapshot/operators.ts"
 import {
   asConfiguration,
   coversWebhooks,
   type RecordedWebhook,
   webhooksOf
-} from "#properties/harness/manifests/snapshot/webhooks.ts"
-import { trustedCoverage } from "#properties/harness/manifests/snapshot/partial-lists.ts"
-import { isFinished, withoutIdleFinishedPods } from "#properties/harness/manifests/snapshot/finished-pods.ts"
-import { releaseOfSnapshot } from "#properties/harness/manifests/snapshot/release.ts"
+} from "#harness/manifests/snapshot/webhooks.ts"
+import { trustedCoverage } from "#harness/manifests/snapshot/partial-lists.ts"
+import { isFinished, withoutIdleFinishedPods } from "#harness/manifests/snapshot/finished-pods.ts"
+import { releaseOfSnapshot } from "#harness/manifests/snapshot/release.ts"
 import {
   coverageGaps,
   damageGaps,
   type Gap,
   momentGaps,
   releaseAssumptions
-} from "#properties/harness/manifests/snapshot/assumptions.ts"
-import { installerOf, withInstaller } from "#properties/harness/manifests/snapshot/installer.ts"
+} from "#harness/manifests/snapshot/assumptions.ts"
+import { installerOf, withInstaller } from "#harness/manifests/snapshot/installer.ts"
 
 export const snapshotLimits = { nodes: 300, pods: 10_000 } as const
 

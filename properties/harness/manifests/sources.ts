@@ -1,11 +1,11 @@
 /** Finds the file and line of an object in the user's manifests. */
 import type { Warning as ObjectWarning } from "#model/events/steps.ts"
-import type { Prepared } from "#properties/harness/manifests/application/prepare.ts"
-import type { Outcome, Violation } from "#properties/harness/manifests/application/trial.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { type SourceLine, sourceText, type Warning } from "#properties/harness/engine/report/report.ts"
+import type { Prepared } from "#harness/manifests/application/prepare.ts"
+import type { Outcome, Violation } from "#harness/manifests/application/trial.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { type SourceLine, sourceText, type Warning } from "#harness/report/report.ts"
 import type { Header } from "#traces/format.ts"
-import { laterFieldId } from "#properties/harness/manifests/kubernetes-release.ts"
+import { laterFieldId } from "#harness/manifests/kubernetes-release.ts"
 
 export type Sources = Pick<Prepared, "sources">
 

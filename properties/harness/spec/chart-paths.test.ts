@@ -5,9 +5,9 @@ import { join } from "node:path"
 import { isDeepStrictEqual } from "node:util"
 import { expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
-import { compile } from "#properties/harness/engine/check/conformance/compile.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { chartVectors, storedVectors } from "#properties/harness/spec/chart-vectors.ts"
+import { compile } from "#harness/checks/conformance/compile.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { chartVectors, storedVectors } from "#harness/spec/chart-vectors.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
 
 const { pathsOf } = await import(packageFile("examples/chart-paths/paths.ts"))

@@ -6,16 +6,14 @@ import { describe, expect, it } from "vitest"
 import { type AnyStateMachine, initialTransition, transition } from "xstate"
 import { charts } from "#model/cluster.ts"
 import { Line } from "#model/events.ts"
-import { Conformance } from "#properties/harness/engine/check/conformance.ts"
-import { reasonOf } from "#properties/harness/engine/check/conformance/failure-message.ts"
-import { Structure } from "#properties/harness/engine/check/conformance/structure.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import {
-  type ChartVectors, chartVectors, type Offered, type Step, storedVectors
-} from "#properties/harness/spec/chart-vectors.ts"
-import { generate } from "#properties/harness/spec/chart-vectors/generate.ts"
-import { unexplained } from "#properties/harness/spec/chart-vectors/missing.ts"
-import { moveOf } from "#properties/harness/spec/chart-vectors/steps.ts"
+import { Conformance } from "#harness/checks/conformance.ts"
+import { reasonOf } from "#harness/checks/conformance/failure-message.ts"
+import { Structure } from "#harness/checks/conformance/structure.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { type ChartVectors, chartVectors, type Offered, type Step, storedVectors } from "#harness/spec/chart-vectors.ts"
+import { generate } from "#harness/spec/chart-vectors/generate.ts"
+import { unexplained } from "#harness/spec/chart-vectors/missing.ts"
+import { moveOf } from "#harness/spec/chart-vectors/steps.ts"
 
 const json = (value: unknown): unknown => value === undefined ? undefined : JSON.parse(JSON.stringify(value))
 const received = ({ actor, at_ms, clock_ms, entity, event, seq }: Offered): any =>

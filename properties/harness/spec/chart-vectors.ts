@@ -5,8 +5,8 @@
 import { readFileSync } from "node:fs"
 import { gunzipSync } from "node:zlib"
 import type { Envelope, Event, StateValue } from "#model/events.ts"
-import type { Emitted } from "#properties/harness/engine/check/conformance/obligations.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import type { Emitted } from "#harness/checks/conformance/obligations.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 /** A line of a trace without `chart` and `state`. */
 export interface Offered extends Envelope {

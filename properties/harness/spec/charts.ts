@@ -1,10 +1,10 @@
 /** The charts of the model as data. */
 import { dirname } from "node:path"
 import { type AnyStateMachine, initialTransition } from "xstate"
-import { Structure } from "#properties/harness/engine/check/conformance/structure.ts"
-import { describeAction, describeGuard, describeTerms } from "#properties/harness/engine/check/guard-descriptions.ts"
-import type { ChartSpec, Json, JsonObject, StateSpec, TransitionSpec } from "#properties/harness/spec/shape.ts"
-import { headerOf, limitId, sourceNotes } from "#properties/harness/spec/source-notes.ts"
+import { Structure } from "#harness/checks/conformance/structure.ts"
+import { describeAction, describeGuard, describeTerms } from "#harness/checks/guard-descriptions.ts"
+import type { ChartSpec, Json, JsonObject, StateSpec, TransitionSpec } from "#harness/spec/shape.ts"
+import { headerOf, limitId, sourceNotes } from "#harness/spec/source-notes.ts"
 
 const toJson = (value: unknown): Json => JSON.parse(JSON.stringify(value ?? {},
   (_, one: unknown) => one === Infinity || one === -Infinity ? String(one) : one)) as Json

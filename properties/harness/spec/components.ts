@@ -3,9 +3,9 @@ import { readFileSync } from "node:fs"
 import { specifiedName } from "#model/controllers/names.ts"
 import { isNodeAgent, replaceable } from "#model/events/replaceable.ts"
 import { type SpecifiedController, specifiedControllers } from "#model/controllers/registry.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { componentOfPrograms } from "#properties/harness/spec/programs.ts"
-import type { ComponentSpec } from "#properties/harness/spec/shape.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { componentOfPrograms } from "#harness/spec/programs.ts"
+import type { ComponentSpec } from "#harness/spec/shape.ts"
 
 export type Listed = Pick<ComponentSpec, "name" | "group" | "covers" | "file">
 
@@ -36,14 +36,15 @@ export const listedComponents = (): ReadonlyArray<Listed> => {
 /** The component of a file that is named after none, by its path below the top-level directory. */
 const others: ReadonlyArray<readonly [RegExp, string]> = [
   [/^objects\//, "api-server"], [/^sim\/cloud/, "cloud-provider"],
-  [/^sim\/network/, "hardware"], [/^sim\/metrics/, "horizontal-pod-autoscaler"], [/^(harness|expectations)/, "run"]
+  [/^sim\/network/, "hardware"], [/^sim\/metrics/, "horizontal-pod-autoscaler"],
+  [/^(cases|harness|expectations)/, "run"]
 ]
 
 /** The component that a source file belongs to. */
 export const componentOfFile = (file: string, names: ReadonlyArray<string>): string => {
   const path = file.slice(file.indexOf("/") + 1)
   if (/^(objects\/programs|container-runtime\/needs)/.test(path)) return componentOfPrograms
-  const first = path.replace(/^((limits|events|controllers|sim|ports)\/)+/, "").split(/[./]/)[0]!
+  const first = path.replace(/^((kubernetes|limits|events|controllers|sim|ports)\/)+/, "").split(/[./]/)[0]!
   return names.includes(first) ? first : others.find(([paths]) => paths.test(path))?.[1] ?? "cluster"
 }
 

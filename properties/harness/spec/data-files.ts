@@ -1,17 +1,17 @@
 /** The language-neutral files of the specification. docs/reference/specification.md describes them. */
 import { readFileSync } from "node:fs"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { chartVectors } from "#properties/harness/spec/chart-vectors.ts"
-import { decisionVectorsText, listOf, storedDecisionVectors } from "#properties/harness/spec/decision-vectors.ts"
-import { outcomeVectors } from "#properties/harness/spec/decision-vectors/outcomes.ts"
-import { deciders } from "#properties/harness/spec/decisions.ts"
-import { machineConfig } from "#properties/harness/spec/machine-config.ts"
-import { ruleVectors } from "#properties/harness/spec/rule-vectors.ts"
-import { schemaFiles } from "#properties/harness/spec/schemas.ts"
-import type { Specification } from "#properties/harness/spec/shape.ts"
-import { unwrapped } from "#properties/harness/spec/text.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { chartVectors } from "#harness/spec/chart-vectors.ts"
+import { decisionVectorsText, listOf, storedDecisionVectors } from "#harness/spec/decision-vectors.ts"
+import { outcomeVectors } from "#harness/spec/decision-vectors/outcomes.ts"
+import { deciders } from "#harness/spec/decisions.ts"
+import { machineConfig } from "#harness/spec/machine-config.ts"
+import { ruleVectors } from "#harness/spec/rule-vectors.ts"
+import { schemaFiles } from "#harness/spec/schemas.ts"
+import type { Specification } from "#harness/spec/shape.ts"
+import { unwrapped } from "#harness/spec/text.ts"
 import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"
-import { releaseSpecs } from "#properties/harness/spec/releases.ts"
+import { releaseSpecs } from "#harness/spec/releases.ts"
 
 export const jsonText = (value: unknown): string => `${JSON.stringify(value, undefined, 2)}\n`
 

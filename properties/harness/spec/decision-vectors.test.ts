@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest"
-import { storedDecisionVectors } from "#properties/harness/spec/decision-vectors.ts"
-import { boundariesOf, crossed } from "#properties/harness/spec/decision-vectors/boundaries.ts"
-import { evaluatorOf } from "#properties/harness/spec/decision-vectors/evaluator.ts"
-import { outcomeVectors } from "#properties/harness/spec/decision-vectors/outcomes.ts"
-import { deciders } from "#properties/harness/spec/decisions.ts"
+import { storedDecisionVectors } from "#harness/spec/decision-vectors.ts"
+import { boundariesOf, crossed } from "#harness/spec/decision-vectors/boundaries.ts"
+import { evaluatorOf } from "#harness/spec/decision-vectors/evaluator.ts"
+import { outcomeVectors } from "#harness/spec/decision-vectors/outcomes.ts"
+import { deciders } from "#harness/spec/decisions.ts"
 
 const stored = storedDecisionVectors()
 

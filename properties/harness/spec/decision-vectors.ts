@@ -5,9 +5,9 @@
  */
 import { readFileSync } from "node:fs"
 import { gunzipSync } from "node:zlib"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import type { Collections } from "#properties/harness/spec/decision-vectors/json-form.ts"
-import type { JsonObject } from "#properties/harness/spec/shape.ts"
+import { packageFile } from "#harness/package-files.ts"
+import type { Collections } from "#harness/spec/decision-vectors/json-form.ts"
+import type { JsonObject } from "#harness/spec/shape.ts"
 
 export interface WriteResult {
   readonly state: string

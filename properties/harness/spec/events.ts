@@ -1,8 +1,8 @@
 /** The events as data, and the JSON Schemas of the events and of a trace's lines. */
 import { Schema } from "effect"
 import { Event } from "#model/events.ts"
-import type { ChartSpec, EventSpec, Json, JsonObject } from "#properties/harness/spec/shape.ts"
-import { sourceNotes } from "#properties/harness/spec/source-notes.ts"
+import type { ChartSpec, EventSpec, Json, JsonObject } from "#harness/spec/shape.ts"
+import { sourceNotes } from "#harness/spec/source-notes.ts"
 
 const isObject = (value: Json | undefined): value is JsonObject =>
   typeof value === "object" && value !== null && !Array.isArray(value)

@@ -1,7 +1,7 @@
 /** The exemptions with their reasons, and the known defects of Kubernetes, as data. */
-import { componentOfFile } from "#properties/harness/spec/components.ts"
-import type { DefectSpec, ExemptionSpec } from "#properties/harness/spec/shape.ts"
-import { sourceNotes } from "#properties/harness/spec/source-notes.ts"
+import { componentOfFile } from "#harness/spec/components.ts"
+import type { DefectSpec, ExemptionSpec } from "#harness/spec/shape.ts"
+import { sourceNotes } from "#harness/spec/source-notes.ts"
 import { knownDefects } from "#properties/known-defects.ts"
 import type { Property } from "#properties/framework/property.ts"
 

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it, onTestFinished, vi } from "vitest"
-import { refreshExport } from "#properties/harness/spec/export-stamp.ts"
+import { refreshExport } from "#harness/spec/export-stamp.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
 
 it("an export is made again only after one of its files has changed or is gone", () => {

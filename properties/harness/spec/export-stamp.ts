@@ -2,9 +2,9 @@
 import { createHash } from "node:crypto"
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs"
 import { join } from "node:path"
-import { packageFile, version } from "#properties/harness/engine/package-files.ts"
-import { writeText } from "#properties/harness/engine/report/outcome.ts"
-import { earlierFiles, writeExport } from "#properties/harness/spec/spec-directory.ts"
+import { packageFile, version } from "#harness/package-files.ts"
+import { writeText } from "#harness/report/outcome.ts"
+import { earlierFiles, writeExport } from "#harness/spec/spec-directory.ts"
 
 const stampPath = "data/stamp.sha256"
 

@@ -4,12 +4,12 @@
  */
 import { specifiedControllers } from "#model/controllers/registry.ts"
 import { stepsOf } from "#model/steps/citations.ts"
-import { cloudGuides } from "#properties/harness/spec/guides/cloud.ts"
-import { foundationGuides } from "#properties/harness/spec/guides/foundations.ts"
-import { nodeGuides } from "#properties/harness/spec/guides/node.ts"
-import { schedulerGuide } from "#properties/harness/spec/guides/scheduler.ts"
-import type { Guide, GuideSpec } from "#properties/harness/spec/shape.ts"
-import { unwrapped } from "#properties/harness/spec/text.ts"
+import { cloudGuides } from "#harness/spec/guides/cloud.ts"
+import { foundationGuides } from "#harness/spec/guides/foundations.ts"
+import { nodeGuides } from "#harness/spec/guides/node.ts"
+import { schedulerGuide } from "#harness/spec/guides/scheduler.ts"
+import type { Guide, GuideSpec } from "#harness/spec/shape.ts"
+import { unwrapped } from "#harness/spec/text.ts"
 
 const guides: Readonly<Record<string, Guide>> = {
   ...foundationGuides,

@@ -1,5 +1,5 @@
 /** A chart as the machine configuration that XState's `createMachine` and Stately's editor read. */
-import type { ChartSpec, LimitSpec, StateSpec, TransitionSpec } from "#properties/harness/spec/shape.ts"
+import type { ChartSpec, LimitSpec, StateSpec, TransitionSpec } from "#harness/spec/shape.ts"
 
 const byName = <T extends { readonly name: string }>(items: ReadonlyArray<T>): Record<string, Omit<T, "name">> =>
   Object.fromEntries(items.map(({ name, ...rest }) => [name, rest]))

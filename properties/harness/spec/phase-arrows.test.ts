@@ -4,10 +4,10 @@ import { phaseFor, phasesOf } from "#model/decision-chart.ts"
 import { stateFor } from "#model/specification.ts"
 import { always } from "#properties/framework/property.ts"
 import { watchOf } from "#properties/framework/specification/watch.ts"
-import { Monitors } from "#properties/harness/engine/check/monitors.ts"
-import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { run } from "#properties/harness/engine/run.ts"
-import { deciders } from "#properties/harness/spec/decisions.ts"
+import { Monitors } from "#harness/checks/monitors.ts"
+import { decodeRunInput } from "#harness/generate/run-input.ts"
+import { run } from "#harness/run.ts"
+import { deciders } from "#harness/spec/decisions.ts"
 
 const arrowsOf = ({ chart }) =>
   Object.keys(chart.states)

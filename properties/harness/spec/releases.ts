@@ -2,7 +2,7 @@
 import { defaultRelease, gates, knownReleases, releasesWith, versionOf } from "#model/kinds/releases.ts"
 import { addedFields, addedKinds } from "#model/kinds/releases/additions.ts"
 import { gateStatuses } from "#model/kinds/releases/gate-statuses.ts"
-import { releaseDifferences } from "#properties/other-releases.ts"
+import { releaseDifferences } from "#properties/kubernetes/other-releases.ts"
 
 export const releaseSpecs = (): object => ({
   default: defaultRelease,

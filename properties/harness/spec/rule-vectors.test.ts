@@ -25,7 +25,7 @@ import { keyOf } from "#model/kinds.ts"
 import * as kubelet from "#model/limits/kubelet.ts"
 import { examplePod } from "#properties/testing/example-objects.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { ruleVectors } from "#properties/harness/spec/rule-vectors.ts"
+import { ruleVectors } from "#harness/spec/rule-vectors.ts"
 import { simulatedDecisions } from "#properties/testing/simulated-decisions.ts"
 
 const text = JSON.stringify(ruleVectors())

@@ -1,9 +1,9 @@
 /** The JSON Schemas of the events, and of a trace's header, lines and footer. */
 import { Schema } from "effect"
 import { Line } from "#model/events.ts"
-import { eventSchemas, jsonSchemaOf } from "#properties/harness/spec/events.ts"
-import type { EventSpec, JsonObject } from "#properties/harness/spec/shape.ts"
-import { sourceNotes } from "#properties/harness/spec/source-notes.ts"
+import { eventSchemas, jsonSchemaOf } from "#harness/spec/events.ts"
+import type { EventSpec, JsonObject } from "#harness/spec/shape.ts"
+import { sourceNotes } from "#harness/spec/source-notes.ts"
 import { Footer, formatVersion, Header } from "#traces/format.ts"
 
 const $schema = "https://json-schema.org/draft/2020-12/schema"

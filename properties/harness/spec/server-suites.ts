@@ -1,13 +1,13 @@
 /** The suites of the components that only answer requests, as data. */
 import { stepsWith } from "#model/steps/requirements.ts"
-import { requirements as storeProperties } from "#properties/etcd/store.ts"
-import { etcdProfile } from "#properties/etcd/store/etcd-profile.ts"
-import { caseId } from "#properties/harness/cases/case.ts"
-import { apiServer, protocolCases } from "#properties/harness/cases/protocol.ts"
-import { type Check, type ProtocolCase, requirementsOfChecks } from "#properties/harness/cases/protocol/case.ts"
-import { type StoreSituation, storeSituations } from "#properties/harness/cases/store.ts"
-import type { ServerCaseSpec, Specification } from "#properties/harness/spec/shape.ts"
-import { unwrapped } from "#properties/harness/spec/text.ts"
+import { requirements as storeProperties } from "#properties/kubernetes/etcd/store.ts"
+import { etcdProfile } from "#properties/kubernetes/etcd/store/etcd-profile.ts"
+import { caseId } from "#properties/cases/case.ts"
+import { apiServer, protocolCases } from "#properties/cases/protocol.ts"
+import { type Check, type ProtocolCase, requirementsOfChecks } from "#properties/cases/protocol/case.ts"
+import { type StoreSituation, storeSituations } from "#properties/cases/store.ts"
+import type { ServerCaseSpec, Specification } from "#harness/spec/shape.ts"
+import { unwrapped } from "#harness/spec/text.ts"
 
 const sentenceOf = (check: Check): string => {
   if (!("request" in check)) return `Read ${check.count} more of the watch's events.`

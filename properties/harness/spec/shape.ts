@@ -4,7 +4,7 @@
  * JSON cannot hold is the string "Infinity" or "-Infinity".
  */
 import type { Count, TimedClaim } from "#model/events/operations/outcomes.ts"
-import type { FieldRowSpec } from "#properties/harness/spec/fields.ts"
+import type { FieldRowSpec } from "#harness/spec/fields.ts"
 
 export type Json = null | boolean | number | string | ReadonlyArray<Json> | { readonly [key: string]: Json }
 export type JsonObject = { readonly [key: string]: Json }

@@ -3,20 +3,18 @@
  * the stepper and the search. They are classic scripts and fetch nothing, so the site also works from a file.
  */
 import { gunzipSync } from "node:zlib"
-import { viewerFile } from "#properties/harness/engine/pages/html.ts"
-import { storedVectors } from "#properties/harness/spec/chart-vectors.ts"
-import type { Specification } from "#properties/harness/spec/shape.ts"
-import { casesPage } from "#properties/harness/spec/site/cases-page.ts"
-import { componentPage, topicPage } from "#properties/harness/spec/site/component-page.ts"
-import { invariantsPageHtml } from "#properties/harness/spec/site/invariants-page.ts"
-import {
-  casesPageOf, Catalogue, fieldsPage, invariantsPage, Links, pageOf
-} from "#properties/harness/spec/site/links.ts"
-import { Manual } from "#properties/harness/spec/site/manual.ts"
-import { searchIndex } from "#properties/harness/spec/site/search-index.ts"
-import { startPage } from "#properties/harness/spec/site/start-page.ts"
-import { fieldsPageHtml } from "#properties/harness/spec/site/fields-page.ts"
-import { topicsOf } from "#properties/harness/spec/site/frame.ts"
+import { viewerFile } from "#harness/report/pages/html.ts"
+import { storedVectors } from "#harness/spec/chart-vectors.ts"
+import type { Specification } from "#harness/spec/shape.ts"
+import { casesPage } from "#harness/spec/site/cases-page.ts"
+import { componentPage, topicPage } from "#harness/spec/site/component-page.ts"
+import { invariantsPageHtml } from "#harness/spec/site/invariants-page.ts"
+import { casesPageOf, Catalogue, fieldsPage, invariantsPage, Links, pageOf } from "#harness/spec/site/links.ts"
+import { Manual } from "#harness/spec/site/manual.ts"
+import { searchIndex } from "#harness/spec/site/search-index.ts"
+import { startPage } from "#harness/spec/site/start-page.ts"
+import { fieldsPageHtml } from "#harness/spec/site/fields-page.ts"
+import { topicsOf } from "#harness/spec/site/frame.ts"
 
 /** The content of each file, by its path from the root of the site. The pages also link the files of data/. */
 export const siteFiles = (specification: Specification): Map<string, string> => {

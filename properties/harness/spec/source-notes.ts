@@ -1,7 +1,7 @@
 /** Reads the comments of the source, which .toolchain/source-notes.js extracts: an installed package has no source. */
-import { readBuiltFile } from "#properties/harness/engine/files/built-file.ts"
-import type { DeviationSpec, HeaderSpec, Json } from "#properties/harness/spec/shape.ts"
-import { withoutFileNames } from "#properties/harness/spec/text.ts"
+import { readBuiltFile } from "#harness/files/built-file.ts"
+import type { DeviationSpec, HeaderSpec, Json } from "#harness/spec/shape.ts"
+import { withoutFileNames } from "#harness/spec/text.ts"
 
 type Texts = Readonly<Record<string, string>>
 

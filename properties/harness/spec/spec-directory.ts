@@ -1,9 +1,9 @@
 /** Writes the exported specification into a directory that may hold an earlier export, and files of the user's own. */
 import { lstatSync, readFileSync, realpathSync, rmSync, type Stats } from "node:fs"
 import { join, sep } from "node:path"
-import { BadInput, createDirectory, probeDirectory, writeText } from "#properties/harness/engine/report/outcome.ts"
-import { describeFileError } from "#properties/harness/engine/files/bad-input.ts"
-import { checksumLine, checksumsPath, indexPath } from "#properties/harness/spec/spec.ts"
+import { BadInput, createDirectory, probeDirectory, writeText } from "#harness/report/outcome.ts"
+import { describeFileError } from "#harness/files/bad-input.ts"
+import { checksumLine, checksumsPath, indexPath } from "#harness/spec/spec.ts"
 
 /** The files of the export that the directory already holds, by its index. */
 export const earlierFiles = (directory: string): ReadonlySet<string> => {

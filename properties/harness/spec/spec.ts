@@ -1,8 +1,8 @@
 /** The exported specification: every file that `plimsoll spec` writes. */
 import { hash } from "node:crypto"
-import { dataFiles, jsonText } from "#properties/harness/spec/data-files.ts"
-import { siteFiles } from "#properties/harness/spec/site.ts"
-import { specification } from "#properties/harness/spec/specification.ts"
+import { dataFiles, jsonText } from "#harness/spec/data-files.ts"
+import { siteFiles } from "#harness/spec/site.ts"
+import { specification } from "#harness/spec/specification.ts"
 import { formatVersion } from "#traces/format.ts"
 
 /** The version of the files' layout and shape. docs/reference/specification.md says when it is raised. */

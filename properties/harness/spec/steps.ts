@@ -12,8 +12,8 @@ import type {
   NumberedStepSpec,
   RequirementSpec,
   StepsSpec
-} from "#properties/harness/spec/shape.ts"
-import { unwrapped } from "#properties/harness/spec/text.ts"
+} from "#harness/spec/shape.ts"
+import { unwrapped } from "#harness/spec/text.ts"
 
 type Citing = Pick<CaseSpec, "name" | "requirements">
 /** The checks of any of these requirements. */

@@ -2,11 +2,11 @@
 import { Struct } from "effect"
 import { specifiedName } from "#model/controllers/names.ts"
 import { stepsWith } from "#model/steps/requirements.ts"
-import { casesIn, suites } from "#properties/harness/cases/suites.ts"
-import { type Case, caseId } from "#properties/harness/cases/case.ts"
-import { requirementsOfCase } from "#properties/harness/cases/requirements.ts"
-import { stepsOf, topologyOf, usualLength_ms } from "#properties/harness/engine/suite/input.ts"
-import type { CaseSpec } from "#properties/harness/spec/shape.ts"
+import { casesIn, suites } from "#properties/cases/suites.ts"
+import { type Case, caseId } from "#properties/cases/case.ts"
+import { requirementsOfCase } from "#properties/cases/requirements.ts"
+import { stepsOf, topologyOf, usualLength_ms } from "#harness/suite/input.ts"
+import type { CaseSpec } from "#harness/spec/shape.ts"
 
 const caseSpec = (suiteCase: Case): CaseSpec => {
   const { change_ms, ends = [], faults = [], given, group, id, name, operations = [], writes = [] } = suiteCase

@@ -1,4 +1,4 @@
-/** The trace viewer. properties/harness/engine/pages/trace-page.ts builds its data. */
+/** The trace viewer. properties/harness/report/pages/trace-page.ts builds its data. */
 import { type JSX, render } from "preact"
 import type { TraceIndex } from "#traces/page-data/trace.ts"
 import { readLargeBlock } from "#traces/viewer/blocks.ts"

@@ -1,12 +1,12 @@
 /** Converts the times of a saved failure to event triggers, so that it survives changes to the simulator's timing. */
-import { judging } from "#properties/harness/engine/mode/checks.ts"
-import { BadInput, probeFile, writeText } from "#properties/harness/engine/report/outcome.ts"
-import { readStored, runInputOf, type SavedInput } from "#properties/harness/engine/mode/stored.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { run } from "#properties/harness/engine/run.ts"
-import { aim, type Aimed, type Reproduces } from "#properties/harness/engine/shrink/to-event-triggers.ts"
-import { narrowed } from "#properties/harness/engine/shrink/counterexample.ts"
-import { partsOf } from "#properties/harness/engine/bugs/catalogue.ts"
+import { judging } from "#harness/options/checks.ts"
+import { BadInput, probeFile, writeText } from "#harness/report/outcome.ts"
+import { readStored, runInputOf, type SavedInput } from "#harness/saved/stored.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { run } from "#harness/run.ts"
+import { aim, type Aimed, type Reproduces } from "#harness/shrink/to-event-triggers.ts"
+import { narrowed } from "#harness/shrink/counterexample.ts"
+import { partsOf } from "#harness/bugs/catalogue.ts"
 import {
   encodeRegression, regressionFormat, ExpectedEvents, type Regression, type ExpectedEvent
 } from "#traces/regression.ts"

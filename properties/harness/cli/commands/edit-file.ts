@@ -1,8 +1,8 @@
 /** Edits a text file that several processes may edit at once. An interruption leaves the old text or the new one. */
 import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path"
-import { BadInput, readText } from "#properties/harness/engine/report/outcome.ts"
-import { describeFileError } from "#properties/harness/engine/files/bad-input.ts"
+import { BadInput, readText } from "#harness/report/outcome.ts"
+import { describeFileError } from "#harness/files/bad-input.ts"
 
 const abandonedAfter_ms = 10_000 // ASSUMED: an edit takes milliseconds, so an older draft was left by a dead process.
 const retry_ms = 10

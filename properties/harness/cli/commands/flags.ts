@@ -1,7 +1,7 @@
 /** Flags that several commands share, and the adapter from an async function to a command handler. */
 import { Effect } from "effect"
 import { type Argument, Flag } from "effect/cli"
-import { BadInput, ExitWith } from "#properties/harness/engine/report/outcome.ts"
+import { BadInput, ExitWith } from "#harness/report/outcome.ts"
 
 /** A flag that is off unless it is given. */
 export const toggle = (name: string, description: string): Flag.Flag<boolean> =>

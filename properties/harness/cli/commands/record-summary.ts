@@ -1,8 +1,8 @@
 /** The text that `plimsoll record` prints: progress on stderr, and the summary on stdout. */
-import { count, duration, plural, row } from "#properties/harness/engine/report/terminal.ts"
-import type { MissingResource } from "#properties/harness/judge/record/kinds.ts"
-import type { Progress, Recorded } from "#properties/harness/judge/record/recorder.ts"
-import type { Tally } from "#properties/harness/judge/record/watch.ts"
+import { count, duration, plural, row } from "#harness/report/terminal.ts"
+import type { MissingResource } from "#harness/modes/judge/record/kinds.ts"
+import type { Progress, Recorded } from "#harness/modes/judge/record/recorder.ts"
+import type { Tally } from "#harness/modes/judge/record/watch.ts"
 
 /** The message of a 403, which names the resource and its group. */
 const forbidden = /^.* is forbidden: (User ".*" cannot \w+) resource "\w+" in API group "[^"]*"/

@@ -1,7 +1,7 @@
 /** Reads the saved inputs that ship with Plimsoll: the regressions, and one input for each planted bug. */
 import { globSync } from "tinyglobby"
-import { readSavedInput, type SavedInput } from "#properties/harness/engine/mode/stored.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { readSavedInput, type SavedInput } from "#harness/saved/stored.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 /** Keyed by path from the package's root. */
 const savedIn = (directory: string): ReadonlyMap<string, SavedInput> =>

@@ -3,31 +3,31 @@
  * write other events for the same input, so then only the verdict is compared.
  */
 import { identified } from "#properties/framework/property.ts"
-import { isSameViolation, reportBytes, reportVerdicts } from "#properties/harness/cli/commands/replay/comparison.ts"
-import { loadControllers } from "#properties/harness/cli/commands/replay/controllers.ts"
-import { replayWithout } from "#properties/harness/cli/commands/replay/omit.ts"
-import { repetitionRows } from "#properties/harness/cli/commands/replay/repetition.ts"
-import { blameUser } from "#properties/harness/engine/mode/user-properties.ts"
+import { isSameViolation, reportBytes, reportVerdicts } from "#harness/cli/commands/replay/comparison.ts"
+import { loadControllers } from "#harness/cli/commands/replay/controllers.ts"
+import { replayWithout } from "#harness/cli/commands/replay/omit.ts"
+import { repetitionRows } from "#harness/cli/commands/replay/repetition.ts"
+import { blameUser } from "#harness/options/user-properties.ts"
 import {
   commandWithProperties, outcomeText, prepared, propertyOf, type ReplayFlags, rerun, rerunForVerdict, type Source,
   type Violation
-} from "#properties/harness/cli/commands/replay/rerun.ts"
-import { exitCodes, probeFile, writeText } from "#properties/harness/engine/report/outcome.ts"
-import { firstEvents, originalEvents } from "#properties/harness/engine/mode/input-trace.ts"
-import { runBlocking } from "#properties/harness/engine/processes/slices.ts"
-import { readStored, runInputOf, type SavedInput, type StoredTrace } from "#properties/harness/engine/mode/stored.ts"
-import { coloured, plural, row } from "#properties/harness/engine/report/terminal.ts"
-import type { Broken, RunResult } from "#properties/harness/engine/run.ts"
-import { simulatorVersion } from "#properties/harness/engine/run/simulator-version.ts"
+} from "#harness/cli/commands/replay/rerun.ts"
+import { exitCodes, probeFile, writeText } from "#harness/report/outcome.ts"
+import { firstEvents, originalEvents } from "#harness/saved/input-trace.ts"
+import { runBlocking } from "#harness/processes/slices.ts"
+import { readStored, runInputOf, type SavedInput, type StoredTrace } from "#harness/saved/stored.ts"
+import { coloured, plural, row } from "#harness/report/terminal.ts"
+import type { Broken, RunResult } from "#harness/run.ts"
+import { simulatorVersion } from "#harness/run/simulator-version.ts"
 import type { Header } from "#traces/format.ts"
 import { replay as compare, type Replay } from "#traces/replay.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
-import { replaceSecretValues } from "#properties/harness/engine/secrets/values.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { knownSecrets } from "#harness/secrets/known-secrets.ts"
+import { replaceSecretValues } from "#harness/secrets/values.ts"
 import { hidden } from "#properties/framework/expectations/secrets.ts"
-import type { Recorded } from "#properties/harness/engine/mode/checks.ts"
-import { pinned } from "#properties/harness/engine/shrink/counterexample.ts"
-import { storableInput } from "#properties/harness/engine/run/input-stand-ins.ts"
+import type { Recorded } from "#harness/options/checks.ts"
+import { pinned } from "#harness/shrink/counterexample.ts"
+import { storableInput } from "#harness/run/input-stand-ins.ts"
 
 /** With its property alone, the run of a planted bug may end before the deadline. The trace then pins its end. */
 const rerunBug = (source: Source, expected: Violation, flags: ReplayFlags): Recorded => {
@@ -212,7 +212,7 @@ export const replayFile = async (given: ReplayFlags, omit: string | undefined): 
   const stored = readSource(given)
   if ("header" in stored && stored.header.design !== undefined) {
     if (omit !== undefined) throw new BadInput({ message: `--omit ${omit}: the steps of a design depend on its code` })
-    return (await import("#properties/harness/cli/commands/replay/design.ts")).replayDesign(stored, given)
+    return (await import("#harness/cli/commands/replay/design.ts")).replayDesign(stored, given)
   }
   const flags = given.module === undefined ? given : { ...given, controllers: await loadControllers(given.module) }
   return omit === undefined ? replayStored(stored, flags) : replayWithout(omit, stored, flags)

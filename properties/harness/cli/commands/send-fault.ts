@@ -4,10 +4,10 @@ import { statSync } from "node:fs"
 import type { IncomingMessage } from "node:http"
 import { request } from "node:https"
 import { text } from "node:stream/consumers"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
-import { readText } from "#properties/harness/engine/files/text.ts"
-import { type Credentials, credentialsIn, isOwnKubeconfig } from "#properties/harness/external/server/kubeconfig.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { parseDocuments } from "#harness/files/documents.ts"
+import { readText } from "#harness/files/text.ts"
+import { type Credentials, credentialsIn, isOwnKubeconfig } from "#harness/external/server/kubeconfig.ts"
 
 export interface FaultFlags {
   readonly step: string

@@ -1,8 +1,8 @@
 /** Measures the share of a real kube-apiserver's responses that the simulated one also gives, by resource and verb. */
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
-import { play, type Verdict } from "#properties/harness/dev/fidelity/replay-requests.ts"
-import { answers, audited } from "#properties/harness/dev/fidelity/recorded-requests.ts"
-import { agrees, report } from "#properties/harness/dev/fidelity/report.ts"
+import type { Measured } from "#harness/dev/bench/measured.ts"
+import { play, type Verdict } from "#harness/dev/fidelity/replay-requests.ts"
+import { answers, audited } from "#harness/dev/fidelity/recorded-requests.ts"
+import { agrees, report } from "#harness/dev/fidelity/report.ts"
 import { fullAuditLogs } from "#traces/fixtures/real.ts"
 
 const agreement_min = 0.98

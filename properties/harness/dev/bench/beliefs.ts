@@ -3,9 +3,9 @@ import { spawn } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { createInterface } from "node:readline"
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { withTemporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
+import type { Measured } from "#harness/dev/bench/measured.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { withTemporaryDirectory } from "#harness/processes/temporary-directory.ts"
 
 const beliefs = 8
 const seeds = [1, 2]

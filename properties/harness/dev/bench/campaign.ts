@@ -6,8 +6,8 @@ import { spawnSync } from "node:child_process"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { type Measured, slowdownInTurns_max } from "#properties/harness/dev/bench/measured.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { type Measured, slowdownInTurns_max } from "#harness/dev/bench/measured.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 const budget_s = 60
 const coverageOfBase_min = 0.95 // ASSUMED: another version generates other runs from the same seed.

@@ -4,13 +4,13 @@
  */
 import { charts } from "#model/cluster.ts"
 import type { Line } from "#model/events.ts"
-import { byComponent } from "#properties/all.ts"
-import { cost_ms, median, type Measured } from "#properties/harness/dev/bench/measured.ts"
-import { Conformance } from "#properties/harness/engine/check/conformance.ts"
-import { batch, run } from "#properties/harness/engine/run.ts"
-import { Monitors } from "#properties/harness/engine/check/monitors.ts"
+import { byComponent } from "#properties/kubernetes/all.ts"
+import { cost_ms, median, type Measured } from "#harness/dev/bench/measured.ts"
+import { Conformance } from "#harness/checks/conformance.ts"
+import { batch, run } from "#harness/run.ts"
+import { Monitors } from "#harness/checks/monitors.ts"
 import type { Property } from "#properties/framework/property.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
 
 const rounds = 5
 const namedComponents_max = 10

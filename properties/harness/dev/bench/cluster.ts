@@ -1,13 +1,13 @@
 /** The standard cluster: 3 etcd, 2 API servers, 2 schedulers, 2 controller-managers, 5 workers, 50 pods, faults on. */
 import { charts } from "#model/cluster.ts"
 import type { Operation } from "#model/events/operations.ts"
-import { properties } from "#properties/all.ts"
-import { generateFaults } from "#properties/harness/engine/generators.ts"
-import { cost_ms, measured, type Measured } from "#properties/harness/dev/bench/measured.ts"
-import { checkCosts } from "#properties/harness/dev/bench/check-cost.ts"
-import { Conformance } from "#properties/harness/engine/check/conformance.ts"
-import { run, type Options } from "#properties/harness/engine/run.ts"
-import type { RunInput, Topology } from "#properties/harness/engine/generators/run-input.ts"
+import { properties } from "#properties/kubernetes/all.ts"
+import { generateFaults } from "#harness/generate.ts"
+import { cost_ms, measured, type Measured } from "#harness/dev/bench/measured.ts"
+import { checkCosts } from "#harness/dev/bench/check-cost.ts"
+import { Conformance } from "#harness/checks/conformance.ts"
+import { run, type Options } from "#harness/run.ts"
+import type { RunInput, Topology } from "#harness/generate/run-input.ts"
 
 const topology: Topology = {
   etcds: 3, apiServers: 2, schedulers: 2, controllerManagers: 2,

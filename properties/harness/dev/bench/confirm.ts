@@ -1,11 +1,11 @@
 /** What --confirm adds to the check of a rollout that is stuck until its deadline. It needs Linux and Go. */
 import { Effect } from "effect"
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
-import { largeBudget_s, measureProcess } from "#properties/harness/dev/bench/process.ts"
-import { buildKubernetes } from "#properties/harness/external/confirm/build.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { temporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
-import type { Finding } from "#properties/harness/engine/report/report.ts"
+import type { Measured } from "#harness/dev/bench/measured.ts"
+import { largeBudget_s, measureProcess } from "#harness/dev/bench/process.ts"
+import { buildKubernetes } from "#harness/external/confirm/build.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { temporaryDirectory } from "#harness/processes/temporary-directory.ts"
+import type { Finding } from "#harness/report/report.ts"
 
 const measure = (out: string): ReadonlyArray<Measured> => {
   const manifest = packageFile("examples/manifests/anti-affinity-deadlock/broken.yaml")

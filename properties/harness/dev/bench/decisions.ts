@@ -1,8 +1,8 @@
 /** Measures the share of a real kube-scheduler's decisions that the simulated scheduler also makes. */
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
+import type { Measured } from "#harness/dev/bench/measured.ts"
 import {
   agrees, compare, decisions, byProperties, scheduler, type Decider
-} from "#properties/harness/dev/fidelity/scheduler-decisions.ts"
+} from "#harness/dev/fidelity/scheduler-decisions.ts"
 
 const agreement_min = 0.99
 

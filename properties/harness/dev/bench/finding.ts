@@ -7,9 +7,9 @@ import { createHash } from "node:crypto"
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { basename, join } from "node:path"
-import { mainOf } from "#properties/harness/dev/bench/campaign.ts"
-import { type Measured, slowdownInTurns_max } from "#properties/harness/dev/bench/measured.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { mainOf } from "#harness/dev/bench/campaign.ts"
+import { type Measured, slowdownInTurns_max } from "#harness/dev/bench/measured.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 const drawnCount = 20
 /** A bug that is not found counts with this time, which understates the cost of a miss. */

@@ -2,12 +2,12 @@
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { mainOf } from "#properties/harness/dev/bench/campaign.ts"
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
-import { largeBudget_s, measureProcess } from "#properties/harness/dev/bench/process.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { workerGcFlags } from "#properties/harness/engine/processes/worker.ts"
-import { budget, deployment, exported, node, podSpec, writtenList } from "#properties/harness/dev/exported-clusters.ts"
+import { mainOf } from "#harness/dev/bench/campaign.ts"
+import type { Measured } from "#harness/dev/bench/measured.ts"
+import { largeBudget_s, measureProcess } from "#harness/dev/bench/process.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { workerGcFlags } from "#harness/processes/worker.ts"
+import { budget, deployment, exported, node, podSpec, writtenList } from "#harness/dev/exported-clusters.ts"
 
 const replicas = 3
 

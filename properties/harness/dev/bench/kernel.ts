@@ -4,7 +4,7 @@ import { MachineClock } from "#impl/sim/clock.ts"
 import { Chance } from "#impl/sim/draws.ts"
 import { Kernel } from "#impl/sim/kernel.ts"
 import { ProcessScheduler } from "#impl/sim/scheduler.ts"
-import { cost_ms, median, type Measured } from "#properties/harness/dev/bench/measured.ts"
+import { cost_ms, median, type Measured } from "#harness/dev/bench/measured.ts"
 
 const sleepers = 1_000
 const wakeUpsEach = 400

@@ -1,9 +1,9 @@
 /** One script, played through the Layer of `plimsoll/effect` and as a scenario. */
 /* oxlint-disable house/folder-order -- This benchmark measures the library itself. */
 import { Effect } from "effect"
-import { Cluster, type Step } from "#properties/harness/cli/library/effect.ts"
-import { costOfWaiting_ms, measured, type Measured } from "#properties/harness/dev/bench/measured.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { Cluster, type Step } from "#harness/library/effect.ts"
+import { costOfWaiting_ms, measured, type Measured } from "#harness/dev/bench/measured.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { scenario } from "#properties/library.ts"
 
 const manifests = packageFile("examples/scenario/app.yaml")

@@ -2,10 +2,10 @@
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { launcherOf } from "#properties/harness/dev/bench/campaign.ts"
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
-import { measureProcess } from "#properties/harness/dev/bench/process.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { launcherOf } from "#harness/dev/bench/campaign.ts"
+import type { Measured } from "#harness/dev/bench/measured.ts"
+import { measureProcess } from "#harness/dev/bench/process.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 const budget_s = 600
 

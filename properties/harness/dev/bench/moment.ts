@@ -1,9 +1,9 @@
 /** The time to open a trace for kubectl, against the time to parse it, at two sizes. */
 import type { Line } from "#model/events.ts"
-import { type Measured, median } from "#properties/harness/dev/bench/measured.ts"
-import { recorded } from "#properties/harness/dev/bench/viewer.ts"
-import { traceIn } from "#properties/harness/engine/mode/stored.ts"
-import { PastCluster } from "#properties/harness/serve/past/cluster.ts"
+import { type Measured, median } from "#harness/dev/bench/measured.ts"
+import { recorded } from "#harness/dev/bench/viewer.ts"
+import { traceIn } from "#harness/saved/stored.ts"
+import { PastCluster } from "#harness/modes/serve/past/cluster.ts"
 import { encodeFooter, encodeHeader, encodeLine, formatVersion } from "#traces/format.ts"
 
 const cpu_ms = (task: () => unknown): number => {

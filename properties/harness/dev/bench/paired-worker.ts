@@ -1,13 +1,11 @@
 /**
  * Runs the inputs that its parent sends, with every property and chart of one checkout, and replies with their cost.
- * Usage: node paired-worker.ts CHECKOUT. It imports nothing of its own checkout at run time.
+ * Usage: node paired-worker.ts CHECKOUT. It runs no simulator code of its own checkout.
  */
-import { existsSync } from "node:fs"
-import { join } from "node:path"
-import { pathToFileURL } from "node:url"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import type * as Checks from "#properties/harness/engine/mode/checks.ts"
-import type * as Runs from "#properties/harness/engine/run.ts"
+import { load } from "#harness/dev/bench/checkout-module.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import type * as Checks from "#harness/options/checks.ts"
+import type * as Runs from "#harness/run.ts"
 
 export interface Task {
   readonly input: RunInput
@@ -23,15 +21,9 @@ export interface Cost {
   readonly violated: string | undefined
 }
 
-/** Each module is given by its paths in this release and in 0.4.0. */
-const load = <Module>(...paths: ReadonlyArray<string>): Promise<Module> => {
-  const files = paths.map((path) => join(process.argv[2]!, "properties", "harness", path))
-  return import(pathToFileURL(files.find((file) => existsSync(file)) ?? files[0]!).href) as Promise<Module>
-}
-
-await load("engine/run/v8.ts", "run/v8.ts")
-const { judging } = await load<typeof Checks>("engine/mode/checks.ts", "modes/checks.ts")
-const { run } = await load<typeof Runs>("engine/run.ts", "run.ts")
+await load("run/v8.ts", "engine/run/v8.ts")
+const { judging } = await load<typeof Checks>("options/checks.ts", "engine/mode/checks.ts")
+const { run } = await load<typeof Runs>("run.ts", "engine/run.ts")
 const { options } = judging()
 
 /** Compilation goes on while this worker waits for the other one, so each cost counts from the previous reply. */

@@ -1,16 +1,16 @@
 /** What the real components cost a search: their recordings, and their runs. It needs Linux and Go. */
 /* oxlint-disable house/folder-order -- The beliefs import the library, as a user's module does. */
 import { Effect } from "effect"
-import { cost_ms, type Measured } from "#properties/harness/dev/bench/measured.ts"
-import { largeBudget_s, measureProcess } from "#properties/harness/dev/bench/process.ts"
-import { usersIn } from "#properties/harness/engine/campaign/mode/search-plan.ts"
-import { judging } from "#properties/harness/engine/mode/checks.ts"
-import { shareLibrary } from "#properties/harness/engine/mode/shared-library.ts"
-import { loadChoice } from "#properties/harness/engine/mode/user-properties.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { temporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
-import { buildKubernetes } from "#properties/harness/external/confirm/build.ts"
-import { checkRecordings } from "#properties/harness/falsify/recordings/check.ts"
+import { cost_ms, type Measured } from "#harness/dev/bench/measured.ts"
+import { largeBudget_s, measureProcess } from "#harness/dev/bench/process.ts"
+import { usersIn } from "#harness/search/guided/plan.ts"
+import { judging } from "#harness/options/checks.ts"
+import { shareLibrary } from "#harness/options/shared-library.ts"
+import { loadChoice } from "#harness/options/user-properties.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { temporaryDirectory } from "#harness/processes/temporary-directory.ts"
+import { buildKubernetes } from "#harness/external/confirm/build.ts"
+import { checkRecordings } from "#harness/search/known-defects/check.ts"
 
 const module = packageFile("examples/beliefs/true.ts")
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { meetsBound, resultLine } from "#properties/harness/dev/bench/result-line.ts"
+import { meetsBound, resultLine } from "#harness/dev/bench/result-line.ts"
 
 it.each([
   [2.5, true, "bound at least 1.50: ok  goal at least 2.00: met"],

@@ -1,5 +1,5 @@
 /** Compares a result with its bound and its goal, and words it. */
-import type { Measured, Range } from "#properties/harness/dev/bench/measured.ts"
+import type { Measured, Range } from "#harness/dev/bench/measured.ts"
 
 const isWithin = (value: number, { least, most }: Range): boolean =>
   (least === undefined || value >= least) && (most === undefined || value <= most)

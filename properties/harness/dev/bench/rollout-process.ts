@@ -6,20 +6,21 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import type * as Scope from "#model/composition/scope.ts"
-import type * as Slices from "#properties/harness/engine/processes/slices.ts"
-import type * as Exact from "#properties/harness/engine/search/composition.ts"
-import type * as Coarse from "#properties/harness/manifests/search/coarse-first.ts"
-import type * as Scopes from "#properties/harness/manifests/search/scopes.ts"
+import type * as Slices from "#harness/processes/slices.ts"
+import type * as Exact from "#harness/model-check/explore/composition.ts"
+import type * as Coarse from "#harness/model-check/workloads/coarse-first.ts"
+import type * as Scopes from "#harness/model-check/workloads/scopes.ts"
 
 const [checkout, method] = process.argv.slice(2)
 const load = <Module>(path: string): Promise<Module> => import(pathToFileURL(join(checkout!, path)).href)
 
 // In release 0.5.0 every scope is symmetric.
 const { withSymmetry } = await load<Partial<typeof Scope>>("model/composition/scope.ts")
-const { runBlocking } = await load<typeof Slices>("properties/harness/engine/processes/slices.ts")
-const { searchRules } = await load<typeof Exact>("properties/harness/engine/search/composition.ts")
-const { rolloutOf } = await load<typeof Scopes>("properties/harness/manifests/search/scopes.ts")
-const coarse = method === "coarse" && (await load<typeof Coarse>("properties/harness/manifests/search/coarse-first.ts"))
+const { runBlocking } = await load<typeof Slices>("properties/harness/processes/slices.ts")
+const { searchRules } = await load<typeof Exact>("properties/harness/model-check/explore/composition.ts")
+const { rolloutOf } = await load<typeof Scopes>("properties/harness/model-check/workloads/scopes.ts")
+const coarse =
+  method === "coarse" && (await load<typeof Coarse>("properties/harness/model-check/workloads/coarse-first.ts"))
 
 const demands = { requirements: [], expected: [], kinds: [], objects: [] }
 const rollout = rolloutOf(JSON.parse(readFileSync(0, "utf8")), demands)

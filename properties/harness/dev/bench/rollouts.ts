@@ -3,9 +3,9 @@ import { execFileSync } from "node:child_process"
 import * as samples from "#model/composition/samples.ts"
 import type { Workload } from "#model/composition/workloads.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { workerGcFlags } from "#properties/harness/engine/processes/worker.ts"
+import type { Measured } from "#harness/dev/bench/measured.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { workerGcFlags } from "#harness/processes/worker.ts"
 
 interface Rollout {
   readonly name: string

@@ -5,9 +5,9 @@ import { type Changes, type RuleScope, withSymmetry } from "#model/composition/s
 import { powerLoss } from "#model/hardware/steps.ts"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { cost_ms, type Measured } from "#properties/harness/dev/bench/measured.ts"
-import { runBlocking } from "#properties/harness/engine/processes/slices.ts"
-import { type RuleResult, searchRules } from "#properties/harness/engine/search/composition.ts"
+import { cost_ms, type Measured } from "#harness/dev/bench/measured.ts"
+import { runBlocking } from "#harness/processes/slices.ts"
+import { type RuleResult, searchRules } from "#harness/model-check/explore/composition.ts"
 
 const surging = (replicas: number, maxUnavailable: number, pod?: Partial<GivenPodSpec>): Setting["workload"] =>
   deploymentWith({ replicas, strategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable } } }, pod)

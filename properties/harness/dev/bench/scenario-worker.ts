@@ -1,22 +1,19 @@
 /**
  * Plays the scenarios that its parent sends, as the search of one checkout does, and replies with their cost.
- * Usage: node scenario-worker.ts CHECKOUT. It imports nothing of its own checkout at run time.
+ * Usage: node scenario-worker.ts CHECKOUT. It runs no simulator code of its own checkout.
  */
-import { join } from "node:path"
-import { pathToFileURL } from "node:url"
+import { load } from "#harness/dev/bench/checkout-module.ts"
 import type * as Properties from "#properties/framework/property.ts"
-import type { Cost } from "#properties/harness/dev/bench/paired-worker.ts"
-import type * as Runs from "#properties/harness/engine/run.ts"
-import type * as Inputs from "#properties/harness/falsify/scenario-input.ts"
-import type { ScenarioData } from "#properties/harness/falsify/scenarios/recipe.ts"
+import type { Cost } from "#harness/dev/bench/paired-worker.ts"
+import type * as Runs from "#harness/run.ts"
+import type * as Inputs from "#harness/search/guided/scenario-input.ts"
+import type { ScenarioData } from "#harness/search/recipes/recipe.ts"
 
-const load = <Module>(path: string): Promise<Module> =>
-  import(pathToFileURL(join(process.argv[2]!, "properties", path)).href) as Promise<Module>
-
-await load("harness/engine/run/v8.ts")
-const { always, identified } = await load<typeof Properties>("framework/property.ts")
-const { run } = await load<typeof Runs>("harness/engine/run.ts")
-const { fastest, inputOfScenario } = await load<typeof Inputs>("harness/falsify/scenario-input.ts")
+await load("run/v8.ts", "engine/run/v8.ts")
+const { always, identified } = await load<typeof Properties>("../framework/property.ts")
+const { run } = await load<typeof Runs>("run.ts", "engine/run.ts")
+const inputs = ["search/guided/scenario-input.ts", "falsify/scenario-input.ts"]
+const { fastest, inputOfScenario } = await load<typeof Inputs>(...inputs)
 
 const properties = [
   identified(always({ id: "bench.named", says: "", each: "pods", check: (pod) => pod.metadata.name !== "" }))

@@ -3,11 +3,11 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { globSync } from "tinyglobby"
 import { parse } from "yaml"
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
-import { costIn, startWorker } from "#properties/harness/dev/bench/paired.ts"
-import { largeBudget_s, measureProcess } from "#properties/harness/dev/bench/process.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { withTemporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
+import type { Measured } from "#harness/dev/bench/measured.ts"
+import { costIn, startWorker } from "#harness/dev/bench/paired.ts"
+import { largeBudget_s, measureProcess } from "#harness/dev/bench/process.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { withTemporaryDirectory } from "#harness/processes/temporary-directory.ts"
 
 const seeds = 30
 const searchRuns = 400

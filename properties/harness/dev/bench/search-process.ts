@@ -4,10 +4,10 @@
  *
  * Usage: node search-process.ts raft-election|two-phase
  */
-import { search } from "#properties/harness/engine/search.ts"
+import { search } from "#harness/model-check/explore.ts"
 
 const name = process.argv[2]
-const scope = name === "two-phase" ? (await import("#properties/harness/dev/bench/two-phase.ts")).twoPhase(8)
+const scope = name === "two-phase" ? (await import("#harness/dev/bench/two-phase.ts")).twoPhase(8)
   : (await import("#model/cluster.ts")).scopes.find((one) => one.name === name)
 if (scope === undefined) throw new Error(`there is no scope ${name}`)
 

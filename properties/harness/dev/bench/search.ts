@@ -7,11 +7,11 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { scopes } from "#model/cluster.ts"
-import { search } from "#properties/harness/engine/search.ts"
-import { cost_ms, type Measured, measured } from "#properties/harness/dev/bench/measured.ts"
-import { ruleSearchRows } from "#properties/harness/dev/bench/rule-search.ts"
-import { buildVerifier, missingPrograms, type Searched } from "#properties/harness/dev/bench/spin.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { search } from "#harness/model-check/explore.ts"
+import { cost_ms, type Measured, measured } from "#harness/dev/bench/measured.ts"
+import { ruleSearchRows } from "#harness/dev/bench/rule-search.ts"
+import { buildVerifier, missingPrograms, type Searched } from "#harness/dev/bench/spin.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 /**
  * The models that both checkers have, and how many times as fast as Spin the search must be. It is about twice as fast,

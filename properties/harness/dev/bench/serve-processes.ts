@@ -10,9 +10,9 @@ import { join } from "node:path"
 import { text } from "node:stream/consumers"
 import { setTimeout as sleep } from "node:timers/promises"
 import { certify } from "#impl/http/certificates.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { type Credentials, credentialsIn } from "#properties/harness/external/server/kubeconfig.ts"
-import type { Profile } from "#properties/harness/external/server/profile-names.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { type Credentials, credentialsIn } from "#harness/external/server/kubeconfig.ts"
+import type { Profile } from "#harness/external/server/profile-names.ts"
 
 const start_max_ms = 120_000
 /** USER_HZ of Linux. */

@@ -2,9 +2,9 @@
 import { execFileSync } from "node:child_process"
 import { createInterface } from "node:readline"
 import { setTimeout as sleep } from "node:timers/promises"
-import { type Measured, measured, median } from "#properties/harness/dev/bench/measured.ts"
-import { real, type Server, simulated, type Start, withServer } from "#properties/harness/dev/bench/serve-processes.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { type Measured, measured, median } from "#harness/dev/bench/measured.ts"
+import { real, type Server, simulated, type Start, withServer } from "#harness/dev/bench/serve-processes.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 const configMaps = "/api/v1/namespaces/default/configmaps"
 const starts = 5

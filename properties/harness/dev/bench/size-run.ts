@@ -3,14 +3,14 @@
  *
  * Usage: node size-run.ts NODES. It prints its progress to standard error, and a `Sized` as JSON at the end.
  */
-import "#properties/harness/engine/run/v8.ts"
+import "#harness/run/v8.ts"
 import { setImmediate } from "node:timers/promises"
 import { charts } from "#model/cluster.ts"
 import type { Line } from "#model/events.ts"
-import { properties } from "#properties/all.ts"
-import { Conformance } from "#properties/harness/engine/check/conformance.ts"
-import { inputOf, type Sized } from "#properties/harness/dev/bench/size.ts"
-import { Run } from "#properties/harness/engine/run.ts"
+import { properties } from "#properties/kubernetes/all.ts"
+import { Conformance } from "#harness/checks/conformance.ts"
+import { inputOf, type Sized } from "#harness/dev/bench/size.ts"
+import { Run } from "#harness/run.ts"
 import { committed } from "#properties/framework/history.ts"
 
 const reportEvery_pods = 15_000

@@ -1,10 +1,10 @@
 /** Scale: a cluster with 30 pods per node, from its boot to quiescence, compared with one of a tenth of its size. */
 import type { Operation } from "#model/events/operations.ts"
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
-import { largeBudget_s, measureProcess } from "#properties/harness/dev/bench/process.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { withoutIdleComponents } from "#properties/harness/engine/generators/trimmed.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import type { Measured } from "#harness/dev/bench/measured.ts"
+import { largeBudget_s, measureProcess } from "#harness/dev/bench/process.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { withoutIdleComponents } from "#harness/generate/trimmed.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 const podsPerNode = 30
 const perSet = 250

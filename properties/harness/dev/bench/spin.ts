@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process"
 import { copyFileSync } from "node:fs"
 import { join } from "node:path"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 /** One exhaustive search by either checker, in CPU seconds. `setup_s` is compiling the verifier or loading modules. */
 export interface Searched {

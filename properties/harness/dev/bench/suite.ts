@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { specifiedName } from "#model/controllers/names.ts"
-import type { Measured } from "#properties/harness/dev/bench/measured.ts"
-import { largeBudget_s, measureProcess } from "#properties/harness/dev/bench/process.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { suites } from "#properties/harness/cases/suites.ts"
+import type { Measured } from "#harness/dev/bench/measured.ts"
+import { largeBudget_s, measureProcess } from "#harness/dev/bench/process.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { suites } from "#properties/cases/suites.ts"
 
 const most = 180
 

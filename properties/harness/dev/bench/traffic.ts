@@ -2,12 +2,12 @@
 import { charts } from "#model/cluster.ts"
 import type { Operation } from "#model/events/operations.ts"
 import type { Line } from "#model/events.ts"
-import { properties } from "#properties/all.ts"
-import { standardRun } from "#properties/harness/dev/bench/cluster.ts"
-import { cost_ms, measured, type Measured } from "#properties/harness/dev/bench/measured.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { Conformance } from "#properties/harness/engine/check/conformance.ts"
-import { run } from "#properties/harness/engine/run.ts"
+import { properties } from "#properties/kubernetes/all.ts"
+import { standardRun } from "#harness/dev/bench/cluster.ts"
+import { cost_ms, measured, type Measured } from "#harness/dev/bench/measured.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { Conformance } from "#harness/checks/conformance.ts"
+import { run } from "#harness/run.ts"
 
 const services = 4
 const clients = 10

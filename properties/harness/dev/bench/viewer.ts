@@ -5,11 +5,11 @@ import { join } from "node:path"
 import type { Browser } from "playwright-core"
 import type { Operation } from "#model/events/operations.ts"
 import type { Line } from "#model/events.ts"
-import { launchBrowser, openPage } from "#properties/harness/dev/bench/browser.ts"
-import { standardRun } from "#properties/harness/dev/bench/cluster.ts"
-import { type Measured, median } from "#properties/harness/dev/bench/measured.ts"
-import { tracePage } from "#properties/harness/engine/pages/trace-page.ts"
-import { Run } from "#properties/harness/engine/run.ts"
+import { launchBrowser, openPage } from "#harness/dev/bench/browser.ts"
+import { standardRun } from "#harness/dev/bench/cluster.ts"
+import { type Measured, median } from "#harness/dev/bench/measured.ts"
+import { tracePage } from "#harness/report/pages/trace-page.ts"
+import { Run } from "#harness/run.ts"
 
 const events = 200_000
 

@@ -2,10 +2,10 @@
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { mainOf } from "#properties/harness/dev/bench/campaign.ts"
-import { type Measured, slowdownInTurns_max } from "#properties/harness/dev/bench/measured.ts"
-import { largeBudget_s, measureProcess, type Usage } from "#properties/harness/dev/bench/process.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { mainOf } from "#harness/dev/bench/campaign.ts"
+import { type Measured, slowdownInTurns_max } from "#harness/dev/bench/measured.ts"
+import { largeBudget_s, measureProcess, type Usage } from "#harness/dev/bench/process.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 /** The tables of nodes and of pods in a directory with the trace. */
 export const tablesIn = (directory: string): readonly [nodes: string, pods: string] =>

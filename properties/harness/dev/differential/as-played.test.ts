@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
-import { asPlayed } from "#properties/harness/dev/differential/as-played.ts"
-import { generateRun } from "#properties/harness/engine/generators.ts"
+import { asPlayed } from "#harness/dev/differential/as-played.ts"
+import { generateRun } from "#harness/generate.ts"
 
 const upon = { actor: "etcd", event: "object.created", nth: 1, delay_ms: 0 }
 const cordon = (id) => ({ type: "node.cordon", node: "worker-1", id, at_ms: 0, upon })

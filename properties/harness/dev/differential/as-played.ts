@@ -4,8 +4,8 @@ import { Chance } from "#impl/sim/draws.ts"
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { transient } from "#properties/harness/engine/run/users.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { transient } from "#harness/run/users.ts"
 
 interface Performed {
   readonly operation: Operation

@@ -10,19 +10,19 @@
 import { mkdirSync, writeFileSync } from "node:fs"
 import { parseArgs } from "node:util"
 import { Effect } from "effect"
-import { isPair } from "#properties/harness/dev/differential/facts.ts"
-import { missingFacts, summaryOf } from "#properties/harness/dev/differential/missing-facts.ts"
+import { isPair } from "#harness/dev/differential/facts.ts"
+import { missingFacts, summaryOf } from "#harness/dev/differential/missing-facts.ts"
 import {
   playableScenarios,
   readFacts,
   recordFacts,
   storedFactsFile,
   writeFacts
-} from "#properties/harness/dev/differential/real-facts.ts"
-import { compareOnKubernetes, generatedFor } from "#properties/harness/dev/differential/whole-cluster.ts"
-import { buildKubernetes } from "#properties/harness/external/confirm/build.ts"
-import { writeRealTrace } from "#properties/harness/external/confirm/confirm.ts"
-import { differenceText } from "#properties/harness/external/on-kubernetes/differences.ts"
+} from "#harness/dev/differential/real-facts.ts"
+import { compareOnKubernetes, generatedFor } from "#harness/dev/differential/whole-cluster.ts"
+import { buildKubernetes } from "#harness/external/confirm/build.ts"
+import { writeRealTrace } from "#harness/external/confirm/confirm.ts"
+import { differenceText } from "#harness/external/on-kubernetes/differences.ts"
 
 const directory = "plimsoll-out/differential"
 const shownDifferences_max = 5

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { Facts, isPair } from "#properties/harness/dev/differential/facts.ts"
+import { Facts, isPair } from "#harness/dev/differential/facts.ts"
 
 const factsOf = (...statuses) => {
   const facts = new Facts()

@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { statusFor } from "#impl/kubelet/phase.ts"
-import { isPair } from "#properties/harness/dev/differential/facts.ts"
-import { missingFacts } from "#properties/harness/dev/differential/missing-facts.ts"
-import { readFacts, storedFactsFile } from "#properties/harness/dev/differential/real-facts.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { isPair } from "#harness/dev/differential/facts.ts"
+import { missingFacts } from "#harness/dev/differential/missing-facts.ts"
+import { readFacts, storedFactsFile } from "#harness/dev/differential/real-facts.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 const real = readFacts(storedFactsFile)
 

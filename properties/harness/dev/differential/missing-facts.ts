@@ -1,9 +1,9 @@
 /** Finds the facts of real runs that the simulator does not show. */
 import type { Parts } from "#impl/cluster.ts"
-import { Facts, isPair } from "#properties/harness/dev/differential/facts.ts"
-import type { RealFacts } from "#properties/harness/dev/differential/real-facts.ts"
-import { Run } from "#properties/harness/engine/run.ts"
-import { inputOfScenario } from "#properties/harness/falsify/scenario-input.ts"
+import { Facts, isPair } from "#harness/dev/differential/facts.ts"
+import type { RealFacts } from "#harness/dev/differential/real-facts.ts"
+import { Run } from "#harness/run.ts"
+import { inputOfScenario } from "#harness/search/guided/scenario-input.ts"
 
 const seeds_max = 10
 

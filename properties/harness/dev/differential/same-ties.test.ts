@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
-import { withSameTies } from "#properties/harness/dev/differential/same-ties.ts"
-import { run } from "#properties/harness/engine/run.ts"
+import { withSameTies } from "#harness/dev/differential/same-ties.ts"
+import { run } from "#harness/run.ts"
 
 const capacity = { cpu: "2", memory: "4Gi", pods: "10" }
 const workers = ["worker-1", "worker-2", "worker-3"].map((name) => ({ name, zone: "zone-a", capacity }))

@@ -1,22 +1,17 @@
 /** Plays a generated input on the simulator and on Kubernetes, and compares the objects at quiescence. */
 import { Struct } from "effect"
-import { asPlayed } from "#properties/harness/dev/differential/as-played.ts"
-import { withSameTies } from "#properties/harness/dev/differential/same-ties.ts"
-import { generateRun } from "#properties/harness/engine/generators.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { judging } from "#properties/harness/engine/mode/checks.ts"
-import { playOnKubernetes, type RealRun } from "#properties/harness/external/confirm/play.ts"
-import type { Kubernetes } from "#properties/harness/external/on-kubernetes/commands.ts"
-import { type Difference, endDifferences } from "#properties/harness/external/on-kubernetes/differences.ts"
-import {
-  commonInput,
-  later,
-  whyNotInjectable,
-  whyNotPlayable
-} from "#properties/harness/external/on-kubernetes/input.ts"
-import { statesOf, Versions } from "#properties/harness/external/on-kubernetes/object-states.ts"
-import { run } from "#properties/harness/engine/run.ts"
-import { withSimulatedProcesses } from "#properties/harness/external/server/without-input.ts"
+import { asPlayed } from "#harness/dev/differential/as-played.ts"
+import { withSameTies } from "#harness/dev/differential/same-ties.ts"
+import { generateRun } from "#harness/generate.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { judging } from "#harness/options/checks.ts"
+import { playOnKubernetes, type RealRun } from "#harness/external/confirm/play.ts"
+import type { Kubernetes } from "#harness/external/on-kubernetes/commands.ts"
+import { type Difference, endDifferences } from "#harness/external/on-kubernetes/differences.ts"
+import { commonInput, later, whyNotInjectable, whyNotPlayable } from "#harness/external/on-kubernetes/input.ts"
+import { statesOf, Versions } from "#harness/external/on-kubernetes/object-states.ts"
+import { run } from "#harness/run.ts"
+import { withSimulatedProcesses } from "#harness/external/server/without-input.ts"
 
 export interface Comparison {
   /** Its result has the violations of Kubernetes. */

@@ -17,7 +17,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { marked } from "marked"
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { GOFLAGS } from "#properties/testing/go.ts"
 
 const placeholder = "/path/to/plimsoll"

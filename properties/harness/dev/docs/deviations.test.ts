@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { page, pageFile } from "#properties/harness/dev/docs/deviations.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { page, pageFile } from "#harness/dev/docs/deviations.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 const { notesIn } = await import(packageFile(".toolchain/deviation-notes.js"))
 

@@ -4,7 +4,7 @@
  */
 import { readFileSync, writeFileSync } from "node:fs"
 import { defaultControllers, defaultPlugins, type Support } from "#model/default-components.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 export const pageFile = packageFile("docs/reference/deviations.md")
 

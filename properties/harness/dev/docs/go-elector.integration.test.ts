@@ -4,8 +4,8 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { marked } from "marked"
 import { afterAll, expect, it } from "vitest"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { chartVectors } from "#properties/harness/spec/chart-vectors.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { chartVectors } from "#harness/spec/chart-vectors.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 
 const directory = newDirectory()

@@ -5,10 +5,10 @@
  */
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { Effect } from "effect"
-import { playDefect } from "#properties/harness/dev/differential/play-defect.ts"
-import { buildKubernetes } from "#properties/harness/external/confirm/build.ts"
-import { encodeRecording, recordingFile } from "#properties/harness/falsify/recordings/recording.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { playDefect } from "#harness/dev/differential/play-defect.ts"
+import { buildKubernetes } from "#harness/external/confirm/build.ts"
+import { encodeRecording, recordingFile } from "#harness/search/known-defects/recording.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { knownDefects } from "#properties/known-defects.ts"
 import type { KnownDefect } from "#properties/framework/property/known-defect.ts"
 

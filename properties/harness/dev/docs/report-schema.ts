@@ -1,8 +1,8 @@
 /** Generates docs/report.schema.json. Run it with `npm run generate -- report-schema`. */
 import { writeFileSync } from "node:fs"
 import { Schema } from "effect"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { CommonReport } from "#properties/harness/engine/report/json.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { CommonReport } from "#harness/report/json.ts"
 
 /** Later releases may add keys, so the schema allows unknown ones. */
 export const reportSchemaText = (): string => {

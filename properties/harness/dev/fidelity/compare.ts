@@ -1,7 +1,7 @@
 /** Compares two responses to one request: code, reason, causes (field and reason), and the object, list or Table. */
 import { isRecord } from "#model/objects/record.ts"
-import type { Json, Recorded } from "#properties/harness/dev/fidelity/recorded-requests.ts"
-import type { Names } from "#properties/harness/dev/fidelity/names.ts"
+import type { Json, Recorded } from "#harness/dev/fidelity/recorded-requests.ts"
+import type { Names } from "#harness/dev/fidelity/names.ts"
 
 /** Revisions cannot agree, and `sameManagers` compares the managedFields. */
 const ignoredFields: ReadonlySet<string> = new Set(["managedFields", "resourceVersion", "selfLink"])

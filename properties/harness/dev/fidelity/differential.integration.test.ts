@@ -3,18 +3,13 @@ import { spawnSync } from "node:child_process"
 import { rmSync } from "node:fs"
 import * as fc from "fast-check"
 import { afterAll, beforeAll, expect, it } from "vitest"
-import { describeChange, generateChanges } from "#properties/harness/dev/fidelity/differential/changes.ts"
-import {
-  decisionOf,
-  realServerFlags,
-  responsesTo,
-  type Send
-} from "#properties/harness/dev/fidelity/differential/responses.ts"
-import { type Answered, steppedServer, type SteppedServer } from "#properties/harness/dev/fidelity/stepped-server.ts"
+import { describeChange, generateChanges } from "#harness/dev/fidelity/differential/changes.ts"
+import { decisionOf, realServerFlags, responsesTo, type Send } from "#harness/dev/fidelity/differential/responses.ts"
+import { type Answered, steppedServer, type SteppedServer } from "#harness/dev/fidelity/stepped-server.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
 import { ControlPlane } from "#properties/testing/control-plane.ts"
 import { manifestEndingIn, yamlCases } from "#properties/testing/kubectl-yaml.ts"
-import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
+import { drawValues } from "#harness/generate/draw-values.ts"
 
 const count = Number(process.env["PLIMSOLL_CASES"] ?? 1_000)
 const seed = Number(process.env["PLIMSOLL_SEED"] ?? 1)

@@ -2,7 +2,7 @@
  * Maps the values that two servers choose differently: uids, revisions, generated names, timestamps, cluster IPs and
  * node ports. They are paired as they appear in responses, and substituted in later requests.
  */
-import type { Json } from "#properties/harness/dev/fidelity/recorded-requests.ts"
+import type { Json } from "#harness/dev/fidelity/recorded-requests.ts"
 
 const generatedName = /^(.*-)[bcdfghjklmnpqrstvwxz2456789]{5}$/
 const anyUid = /[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/g

@@ -7,10 +7,10 @@ import { targetOf } from "#impl/http/paths.ts"
 import { Refusal } from "#impl/http/refusals.ts"
 import { withViews } from "#impl/http/views.ts"
 import { builtInResources } from "#model/kinds/catalogue.ts"
-import { comparable, compare, sameManagers } from "#properties/harness/dev/fidelity/compare.ts"
-import { Names } from "#properties/harness/dev/fidelity/names.ts"
-import type { Json, Recorded } from "#properties/harness/dev/fidelity/recorded-requests.ts"
-import { type SteppedServer, steppedServer } from "#properties/harness/dev/fidelity/stepped-server.ts"
+import { comparable, compare, sameManagers } from "#harness/dev/fidelity/compare.ts"
+import { Names } from "#harness/dev/fidelity/names.ts"
+import type { Json, Recorded } from "#harness/dev/fidelity/recorded-requests.ts"
+import { type SteppedServer, steppedServer } from "#harness/dev/fidelity/stepped-server.ts"
 
 export interface Verdict {
   readonly recorded: Recorded

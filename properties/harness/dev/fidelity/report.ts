@@ -2,7 +2,7 @@
  * Reports how many responses of the simulated API server agree with those recorded from a real one, by resource and
  * verb, and lists the differences.
  */
-import type { Verdict } from "#properties/harness/dev/fidelity/replay-requests.ts"
+import type { Verdict } from "#harness/dev/fidelity/replay-requests.ts"
 
 const sortedGroups = <T>(
   list: ReadonlyArray<T>, key: (one: T) => string

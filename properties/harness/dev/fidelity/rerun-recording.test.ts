@@ -4,8 +4,8 @@
  */
 import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
-import { Conformance } from "#properties/harness/engine/check/conformance.ts"
-import { differences } from "#properties/harness/engine/run/end-state.ts"
+import { Conformance } from "#harness/checks/conformance.ts"
+import { differences } from "#harness/run/end-state.ts"
 import { endStateOf, rerun, scenarioOf } from "#properties/testing/rerun-recording.ts"
 import { recordedLines, recordedSteps } from "#properties/testing/recordings.ts"
 

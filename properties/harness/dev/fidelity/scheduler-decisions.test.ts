@@ -1,7 +1,5 @@
 import { describe, expect, it } from "vitest"
-import {
-  agrees, compare, decisions, byProperties, scheduler
-} from "#properties/harness/dev/fidelity/scheduler-decisions.ts"
+import { agrees, compare, decisions, byProperties, scheduler } from "#harness/dev/fidelity/scheduler-decisions.ts"
 
 describe("the decisions of a real kube-scheduler", () => {
   it.each([["the simulated scheduler", scheduler], ["its properties", byProperties]])("are those of %s", (_, by) => {

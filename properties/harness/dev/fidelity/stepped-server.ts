@@ -17,7 +17,7 @@ import { Network, Process } from "#impl/ports.ts"
 import { World } from "#impl/sim/world.ts"
 import { builtInResources } from "#model/kinds/catalogue.ts"
 import { epoch_ms, requestTimeout_ms } from "#model/limits.ts"
-import type { Recorded } from "#properties/harness/dev/fidelity/recorded-requests.ts"
+import type { Recorded } from "#harness/dev/fidelity/recorded-requests.ts"
 
 /** Time for members and caches to come up before the first request. */
 const warmUp_ms = 20_000

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { citedChanges, citedIn, declarationsIn } from "#properties/harness/dev/kubernetes/citations.ts"
+import { citedChanges, citedIn, declarationsIn } from "#harness/dev/kubernetes/citations.ts"
 
 const job = (body, retries = 5) => `package job
 

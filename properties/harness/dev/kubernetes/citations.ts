@@ -1,7 +1,7 @@
 /** Finds the functions and constants of Kubernetes that Plimsoll's source cites, and compares two versions of them. */
 import { globSync, readFileSync } from "node:fs"
 import { dirname, join } from "node:path"
-import type { KubernetesSource } from "#properties/harness/dev/kubernetes/source.ts"
+import type { KubernetesSource } from "#harness/dev/kubernetes/source.ts"
 
 export interface Declaration {
   readonly name: string

@@ -1,6 +1,6 @@
 /** Reads the columns that `kubectl get` prints. Source: AddHandlers in pkg/printers/internalversion/printers.go. */
 import { builtInKind, builtInResources } from "#model/kinds/catalogue.ts"
-import type { KubernetesSource } from "#properties/harness/dev/kubernetes/source.ts"
+import type { KubernetesSource } from "#harness/dev/kubernetes/source.ts"
 
 /** The name, the type, the format and the priority. */
 type Column = ReadonlyArray<string | number>

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { defaultIn, gateDefaults } from "#properties/harness/dev/kubernetes/gates.ts"
+import { defaultIn, gateDefaults } from "#harness/dev/kubernetes/gates.ts"
 
 it("a default that needs a minimum compatibility version applies one release after that version", () => {
   const specs = [

@@ -1,7 +1,7 @@
 /** Reads the defaults of Kubernetes' feature gates. */
 import { parse } from "yaml"
 import { compareReleases } from "#model/kinds/releases.ts"
-import type { KubernetesSource } from "#properties/harness/dev/kubernetes/source.ts"
+import type { KubernetesSource } from "#harness/dev/kubernetes/source.ts"
 
 export interface VersionedSpec {
   readonly default: boolean

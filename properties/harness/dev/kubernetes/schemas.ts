@@ -1,7 +1,7 @@
 /** Reads Kubernetes' OpenAPI documents, and joins the schemas of several releases. */
 import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import type { KubernetesSource } from "#properties/harness/dev/kubernetes/source.ts"
+import type { KubernetesSource } from "#harness/dev/kubernetes/source.ts"
 import type { AddedField, AddedKind } from "#model/kinds/releases/additions.ts"
 
 export interface Schema {

@@ -8,11 +8,11 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { compareReleases, defaultRelease, isAtLeast, knownVersions } from "#model/kinds/releases.ts"
-import { columnsOf } from "#properties/harness/dev/kubernetes/columns.ts"
-import { gateDefaults } from "#properties/harness/dev/kubernetes/gates.ts"
-import { addedKinds, joinedSchemas, operationsOf, schemasOf } from "#properties/harness/dev/kubernetes/schemas.ts"
-import { KubernetesSource } from "#properties/harness/dev/kubernetes/source.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { columnsOf } from "#harness/dev/kubernetes/columns.ts"
+import { gateDefaults } from "#harness/dev/kubernetes/gates.ts"
+import { addedKinds, joinedSchemas, operationsOf, schemasOf } from "#harness/dev/kubernetes/schemas.ts"
+import { KubernetesSource } from "#harness/dev/kubernetes/source.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 type Messages = Record<string, { readonly fields: object }>
 

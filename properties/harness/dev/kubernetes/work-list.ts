@@ -10,16 +10,11 @@ import { parseArgs } from "node:util"
 import { compareReleases, type Gate, knownVersions } from "#model/kinds/releases.ts"
 import { gateStatuses } from "#model/kinds/releases/gate-statuses.ts"
 import { fields } from "#model/objects/fields.ts"
-import {
-  type CitedChange,
-  citedChanges,
-  citedIn,
-  declarationsOf
-} from "#properties/harness/dev/kubernetes/citations.ts"
-import { gateDefaults } from "#properties/harness/dev/kubernetes/gates.ts"
-import { addedKinds, gatesOfFields, joinedSchemas, schemasOf } from "#properties/harness/dev/kubernetes/schemas.ts"
-import { KubernetesSource } from "#properties/harness/dev/kubernetes/source.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { type CitedChange, citedChanges, citedIn, declarationsOf } from "#harness/dev/kubernetes/citations.ts"
+import { gateDefaults } from "#harness/dev/kubernetes/gates.ts"
+import { addedKinds, gatesOfFields, joinedSchemas, schemasOf } from "#harness/dev/kubernetes/schemas.ts"
+import { KubernetesSource } from "#harness/dev/kubernetes/source.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 interface Versions {
   readonly earlier: KubernetesSource

@@ -2,9 +2,9 @@
 import { createHash } from "node:crypto"
 import { readFileSync } from "node:fs"
 import { gunzipSync } from "node:zlib"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { digest } from "#properties/harness/engine/run/digest.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { digest } from "#harness/run/digest.ts"
 
 /**
  * One input for each focus area, and one for each change that those missed. Generated inputs would change with the

@@ -1,17 +1,14 @@
 /** `npm run generate -- simulator-version` raises the simulator's version, and writes traces/golden.ndjson again. */
 import { spawnSync } from "node:child_process"
 import { writeFileSync } from "node:fs"
-import { simulatorDigest } from "#properties/harness/dev/simulator-version/digest.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import digests from "#properties/harness/engine/run/simulator-digests.json" with { type: "json" }
-import { simulatorVersion } from "#properties/harness/engine/run/simulator-version.ts"
+import { simulatorDigest } from "#harness/dev/simulator-version/digest.ts"
+import { packageFile } from "#harness/package-files.ts"
+import digests from "#harness/run/simulator-digests.json" with { type: "json" }
+import { simulatorVersion } from "#harness/run/simulator-version.ts"
 
 const version = simulatorVersion + 1
 const raised = { ...digests, [version]: simulatorDigest() }
-writeFileSync(
-  packageFile("properties/harness/engine/run/simulator-digests.json"),
-  `${JSON.stringify(raised, null, 2)}\n`
-)
+writeFileSync(packageFile("properties/harness/run/simulator-digests.json"), `${JSON.stringify(raised, null, 2)}\n`)
 
 // Only a new process loads the new version.
 const replay = ["properties/main.ts", "replay", "traces/bugs/api-01.json", "--to", "traces/golden.ndjson"]

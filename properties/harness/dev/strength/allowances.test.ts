@@ -1,14 +1,9 @@
 import { existsSync, readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import {
-  allEvidence,
-  allowanceNames,
-  exemptionAliases,
-  isPlayed
-} from "#properties/harness/dev/strength/allowances/evidence.ts"
-import { writtenInputs } from "#properties/harness/dev/strength/allowances/play.ts"
-import { writtenNearMisses } from "#properties/harness/dev/strength/allowances/written-near-misses.ts"
-import { nearMisses } from "#properties/harness/dev/strength/near-misses.ts"
+import { allEvidence, allowanceNames, exemptionAliases, isPlayed } from "#harness/dev/strength/allowances/evidence.ts"
+import { writtenInputs } from "#harness/dev/strength/allowances/play.ts"
+import { writtenNearMisses } from "#harness/dev/strength/allowances/written-near-misses.ts"
+import { nearMisses } from "#harness/dev/strength/near-misses.ts"
 
 const all = allEvidence()
 const ofKind = (wanted) => all.filter(({ kind }) => kind === wanted)

@@ -11,10 +11,10 @@ import {
   exemptionNames,
   isPlayed,
   storeEvidence
-} from "#properties/harness/dev/strength/allowances/evidence.ts"
-import { evidenceIn, isShown, type Source, writtenInputs } from "#properties/harness/dev/strength/allowances/play.ts"
-import { writtenNearMisses } from "#properties/harness/dev/strength/allowances/written-near-misses.ts"
-import { nearMisses } from "#properties/harness/dev/strength/near-misses.ts"
+} from "#harness/dev/strength/allowances/evidence.ts"
+import { evidenceIn, isShown, type Source, writtenInputs } from "#harness/dev/strength/allowances/play.ts"
+import { writtenNearMisses } from "#harness/dev/strength/allowances/written-near-misses.ts"
+import { nearMisses } from "#harness/dev/strength/near-misses.ts"
 
 const list = (): void => {
   const all = allEvidence()

@@ -1,16 +1,16 @@
 /** A planted bug stands for a fault of a user's program in one test, and for a fault of the simulator in the others. */
 import { describe, expect, it } from "vitest"
 import { always } from "#properties/framework/property.ts"
-import { plantedInputs } from "#properties/harness/cli/commands/regressions.ts"
-import { blamed } from "#properties/harness/component/own-failures.ts"
-import { componentOf, detectFromOutside } from "#properties/harness/dev/strength/from-outside.ts"
-import { bugs } from "#properties/harness/engine/bugs/catalogue.ts"
-import { campaign } from "#properties/harness/engine/campaign.ts"
-import { breaksOwnSpecification } from "#properties/harness/engine/check/blame.ts"
-import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { judging } from "#properties/harness/engine/mode/checks.ts"
-import { conclude } from "#properties/harness/engine/report/conclude.ts"
-import { run } from "#properties/harness/engine/run.ts"
+import { plantedInputs } from "#harness/cli/commands/regressions.ts"
+import { blamed } from "#harness/modes/component/own-failures.ts"
+import { componentOf, detectFromOutside } from "#harness/dev/strength/from-outside.ts"
+import { bugs } from "#harness/bugs/catalogue.ts"
+import { campaign } from "#harness/search/campaign.ts"
+import { breaksOwnSpecification } from "#harness/checks/blame.ts"
+import { decodeRunInput } from "#harness/generate/run-input.ts"
+import { judging } from "#harness/options/checks.ts"
+import { conclude } from "#harness/report/conclude.ts"
+import { run } from "#harness/run.ts"
 
 const inputs = new Map([...plantedInputs().values()].map(({ bug, input }) => [bug, decodeRunInput(input)]))
 const agentOf = ({ parts }) => (parts.kubelet && "kubelet") ?? (parts.kubeProxy && "kube-proxy")

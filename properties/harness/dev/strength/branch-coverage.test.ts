@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from "node:fs"
 import { runInNewContext } from "node:vm"
 import { describe, expect, it } from "vitest"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { countersName, instrument } from "#properties/harness/dev/strength/branch-coverage/instrument.ts"
-import { count, merge } from "#properties/harness/dev/strength/branch-coverage/measurement.ts"
-import { reasons } from "#properties/harness/dev/strength/branch-coverage/reasons.ts"
-import { section, summary, uncovered, withSection } from "#properties/harness/dev/strength/branch-coverage/report.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { countersName, instrument } from "#harness/dev/strength/branch-coverage/instrument.ts"
+import { count, merge } from "#harness/dev/strength/branch-coverage/measurement.ts"
+import { reasons } from "#harness/dev/strength/branch-coverage/reasons.ts"
+import { section, summary, uncovered, withSection } from "#harness/dev/strength/branch-coverage/report.ts"
 
 const source = `const sign = (n: number, zero: number = 0): number => {
   if (n < 0) return -1

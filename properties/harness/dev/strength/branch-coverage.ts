@@ -7,10 +7,10 @@ import { availableParallelism, cpus } from "node:os"
 import { join } from "node:path"
 import { parseArgs } from "node:util"
 import { Schema } from "effect"
-import { measure, Measurement, merge } from "#properties/harness/dev/strength/branch-coverage/measurement.ts"
-import { reasons } from "#properties/harness/dev/strength/branch-coverage/reasons.ts"
-import { section, summary, uncovered, withSection } from "#properties/harness/dev/strength/branch-coverage/report.ts"
-import { takenIn, transitionsSection } from "#properties/harness/dev/strength/branch-coverage/transitions.ts"
+import { measure, Measurement, merge } from "#harness/dev/strength/branch-coverage/measurement.ts"
+import { reasons } from "#harness/dev/strength/branch-coverage/reasons.ts"
+import { section, summary, uncovered, withSection } from "#harness/dev/strength/branch-coverage/report.ts"
+import { takenIn, transitionsSection } from "#harness/dev/strength/branch-coverage/transitions.ts"
 
 const usage = `usage: npm run measure -- coverage [--minutes N | --runs N] [--seed S] [--jobs J]
   [--about AREA] [--no-examples]

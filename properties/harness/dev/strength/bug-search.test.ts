@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
-import { searchTogether } from "#properties/harness/dev/strength/bug-search.ts"
-import { bugs } from "#properties/harness/engine/bugs/catalogue.ts"
-import { judging } from "#properties/harness/engine/mode/checks.ts"
+import { searchTogether } from "#harness/dev/strength/bug-search.ts"
+import { bugs } from "#harness/bugs/catalogue.ts"
+import { judging } from "#harness/options/checks.ts"
 
 it("several bugs are searched for in one cluster, and each is found by itself", () => {
   const wanted = ["SCH-14", "SCH-16"] // They are found in every second run or so.

@@ -4,15 +4,15 @@
  * campaign do.
  */
 import type { Parts } from "#impl/cluster.ts"
-import { generateRun } from "#properties/harness/engine/generators.ts"
-import { campaign, type CampaignOptions } from "#properties/harness/engine/campaign.ts"
-import { nameOf, type Ran } from "#properties/harness/engine/campaign/tally.ts"
-import type { Bug } from "#properties/harness/engine/bugs/bug.ts"
-import { Run, run, type Broken, type Options } from "#properties/harness/engine/run.ts"
-import { reduce } from "#properties/harness/engine/shrink/counterexample.ts"
-import type { Weights } from "#properties/harness/engine/generators/swarm.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { stopwatch } from "#properties/harness/dev/strength/stopwatch.ts"
+import { generateRun } from "#harness/generate.ts"
+import { campaign, type CampaignOptions } from "#harness/search/campaign.ts"
+import { nameOf, type Ran } from "#harness/search/tally.ts"
+import type { Bug } from "#harness/bugs/bug.ts"
+import { Run, run, type Broken, type Options } from "#harness/run.ts"
+import { reduce } from "#harness/shrink/counterexample.ts"
+import type { Weights } from "#harness/generate/swarm.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { stopwatch } from "#harness/dev/strength/stopwatch.ts"
 
 /** The index of the first run and the step to the next. */
 export interface Share {

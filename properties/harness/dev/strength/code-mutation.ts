@@ -1,8 +1,8 @@
 /**
  * `npm run measure -- mutants`: how many mutants the suites kill from the outside, and how many the test vectors kill.
  */
-import { measureVectors } from "#properties/harness/dev/strength/code-mutation/vectors.ts"
-import { measureSuites, parseSuites, suitesUsage } from "#properties/harness/dev/strength/suite-mutants/command.ts"
+import { measureVectors } from "#harness/dev/strength/code-mutation/vectors.ts"
+import { measureSuites, parseSuites, suitesUsage } from "#harness/dev/strength/suite-mutants/command.ts"
 
 const words = process.argv.slice(2)
 

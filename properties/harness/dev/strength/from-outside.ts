@@ -1,8 +1,8 @@
 /** Measures which planted bugs would be detected in an external process, which has no journal. */
-import { byComponent, properties } from "#properties/all.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { type Broken, type Options, run } from "#properties/harness/engine/run.ts"
-import type { Bug } from "#properties/harness/engine/bugs/bug.ts"
+import { byComponent, properties } from "#properties/kubernetes/all.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { type Broken, type Options, run } from "#harness/run.ts"
+import type { Bug } from "#harness/bugs/bug.ts"
 import type { Component } from "#properties/framework/history/clients.ts"
 import { type Profile, profiles } from "#properties/framework/property/traits.ts"
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
-import { properties } from "#properties/all.ts"
-import { nearMisses } from "#properties/harness/dev/strength/near-misses.ts"
-import { run } from "#properties/harness/engine/run.ts"
+import { properties } from "#properties/kubernetes/all.ts"
+import { nearMisses } from "#harness/dev/strength/near-misses.ts"
+import { run } from "#harness/run.ts"
 
 const only = (id) => properties.filter((property) => property.id === id)
 

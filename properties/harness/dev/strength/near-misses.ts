@@ -1,8 +1,8 @@
 /** The planted near misses of the exemptions and the known defects. */
-import { nearMisses as cluster } from "#properties/harness/dev/strength/near-misses/cluster.ts"
-import { nearMisses as controllers } from "#properties/harness/dev/strength/near-misses/controllers.ts"
-import { nearMisses as kubelet } from "#properties/harness/dev/strength/near-misses/kubelet.ts"
-import type { NearMiss } from "#properties/harness/dev/strength/near-misses/near-miss.ts"
-import { nearMisses as scheduler } from "#properties/harness/dev/strength/near-misses/scheduler.ts"
+import { nearMisses as cluster } from "#harness/dev/strength/near-misses/cluster.ts"
+import { nearMisses as controllers } from "#harness/dev/strength/near-misses/controllers.ts"
+import { nearMisses as kubelet } from "#harness/dev/strength/near-misses/kubelet.ts"
+import type { NearMiss } from "#harness/dev/strength/near-misses/near-miss.ts"
+import { nearMisses as scheduler } from "#harness/dev/strength/near-misses/scheduler.ts"
 
 export const nearMisses: ReadonlyArray<NearMiss> = [...cluster, ...controllers, ...kubelet, ...scheduler]

@@ -1,12 +1,12 @@
 /** `npm run case -- ID [TRACE]`: plays one case of a suite on the simulator, and writes its trace. */
 import { mkdirSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path"
-import { checksFromOutside } from "#properties/harness/dev/strength/simulated-suite.ts"
-import { errorCode } from "#properties/harness/engine/files/bad-input.ts"
-import { record } from "#properties/harness/engine/mode/checks.ts"
-import { casesIn, currentId, suites } from "#properties/harness/cases/suites.ts"
-import { inputOf } from "#properties/harness/engine/suite/input.ts"
-import { judgeRun, noProgress, noteProgress } from "#properties/harness/engine/suite/results.ts"
+import { checksFromOutside } from "#harness/dev/strength/simulated-suite.ts"
+import { errorCode } from "#harness/files/bad-input.ts"
+import { record } from "#harness/options/checks.ts"
+import { casesIn, currentId, suites } from "#properties/cases/suites.ts"
+import { inputOf } from "#harness/suite/input.ts"
+import { judgeRun, noProgress, noteProgress } from "#harness/suite/results.ts"
 
 // A reader such as `head` may close the pipe early.
 process.stdout.on("error", (error) => {

@@ -1,15 +1,15 @@
 /** A property whose premise is never true cannot fail. So each one must apply in a stored input or a situation. */
 import { expect, it } from "vitest"
-import { properties } from "#properties/all.ts"
+import { properties } from "#properties/kubernetes/all.ts"
 import { always } from "#properties/framework/property.ts"
-import { plantedInputs } from "#properties/harness/cli/commands/regressions.ts"
+import { plantedInputs } from "#harness/cli/commands/regressions.ts"
 import { rarePremises } from "#properties/testing/rare-premises.ts"
-import { checkedOf } from "#properties/harness/engine/check/cases.ts"
-import { wholeCorpus } from "#properties/harness/engine/generators/corpus.ts"
-import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { Run } from "#properties/harness/engine/run.ts"
-import { situationInput, writtenCases } from "#properties/harness/engine/suite/situations.ts"
-import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
+import { checkedOf } from "#harness/checks/cases.ts"
+import { wholeCorpus } from "#harness/generate/corpus.ts"
+import { decodeRunInput } from "#harness/generate/run-input.ts"
+import { Run } from "#harness/run.ts"
+import { situationInput, writtenCases } from "#harness/suite/situations.ts"
+import { runsOf } from "#harness/suite/sharing.ts"
 
 /**
  * These inputs of the corpus and these cases are the first to reach a premise, but come late in their lists. Playing

@@ -3,8 +3,8 @@ import { execFileSync } from "node:child_process"
 import { globSync, readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { ruleScopes } from "#model/composition.ts"
-import { runBlocking } from "#properties/harness/engine/processes/slices.ts"
-import { searchRules } from "#properties/harness/engine/search/composition.ts"
+import { runBlocking } from "#harness/processes/slices.ts"
+import { searchRules } from "#harness/model-check/explore/composition.ts"
 
 it("each broken function violates the guarantee that it serves", () => {
   const args = [`${import.meta.dirname}/rule-mutation.ts`, "functions"]

@@ -1,5 +1,5 @@
 /** npm run measure -- rule-mutants functions|conditions: counts the wrong rules that the built-in scopes notice. */
-import { loadBrokenFunctions } from "#properties/harness/dev/strength/rule-mutation/broken-functions.ts"
+import { loadBrokenFunctions } from "#harness/dev/strength/rule-mutation/broken-functions.ts"
 
 const kind = process.argv.slice(2).join(" ")
 if (kind !== "functions" && kind !== "conditions") {
@@ -8,7 +8,7 @@ if (kind !== "functions" && kind !== "conditions") {
 }
 
 if (kind === "functions") loadBrokenFunctions()
-const { conditionTrials, functionTrials } = await import("#properties/harness/dev/strength/rule-mutation/trials.ts")
+const { conditionTrials, functionTrials } = await import("#harness/dev/strength/rule-mutation/trials.ts")
 
 const counts = { counterexample: 0, unnoticed: 0, unreached: 0 }
 for (const { mutant, outcome, violated } of kind === "functions" ? functionTrials() : conditionTrials()) {

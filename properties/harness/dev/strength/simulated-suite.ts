@@ -1,19 +1,13 @@
 /** Plays a suite's cases on the simulator. */
 import { isNodeAgent, type Replaceable } from "#model/events/replaceable.ts"
 import type { Component } from "#properties/framework/history/clients.ts"
-import { outsideChecks } from "#properties/harness/dev/strength/from-outside.ts"
-import { judging } from "#properties/harness/engine/mode/checks.ts"
-import { type Options, run } from "#properties/harness/engine/run.ts"
-import type { Case } from "#properties/harness/cases/case.ts"
-import { inputOf } from "#properties/harness/engine/suite/input.ts"
-import {
-  type CaseResult,
-  judgeRun,
-  noProgress,
-  noteProgress,
-  type PlayedRun
-} from "#properties/harness/engine/suite/results.ts"
-import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
+import { outsideChecks } from "#harness/dev/strength/from-outside.ts"
+import { judging } from "#harness/options/checks.ts"
+import { type Options, run } from "#harness/run.ts"
+import type { Case } from "#properties/cases/case.ts"
+import { inputOf } from "#harness/suite/input.ts"
+import { type CaseResult, judgeRun, noProgress, noteProgress, type PlayedRun } from "#harness/suite/results.ts"
+import { runsOf } from "#harness/suite/sharing.ts"
 import { outcomeProperties } from "#properties/outcome.ts"
 
 /** The checks of `check --without`. A node's component is judged by its own events, as its adapter is. */

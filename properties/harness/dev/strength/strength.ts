@@ -1,11 +1,11 @@
 /** `npm run measure -- strength`: how many planted bugs and mutants of impl/ one campaign finds. */
-import "#properties/harness/engine/run/v8.ts"
+import "#harness/run/v8.ts"
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs"
 import { parseArgs } from "node:util"
-import type { Examiner, Played } from "#properties/harness/dev/strength/campaign/healthy-campaign.ts"
-import type { MutantResult } from "#properties/harness/dev/strength/code-mutation/mutants.ts"
-import { loadSample, spare } from "#properties/harness/dev/strength/code-mutation/sample.ts"
-import { isStatic, takeHits } from "#properties/harness/dev/strength/code-mutation/switches.ts"
+import type { Examiner, Played } from "#harness/dev/strength/campaign/healthy-campaign.ts"
+import type { MutantResult } from "#harness/dev/strength/code-mutation/mutants.ts"
+import { loadSample, spare } from "#harness/dev/strength/code-mutation/sample.ts"
+import { isStatic, takeHits } from "#harness/dev/strength/code-mutation/switches.ts"
 
 const usage = `usage: npm run measure -- strength [--bugs] [--mutants N] [--seed N] [--minutes N]
   [--part PART] [--only TEXT]…
@@ -48,11 +48,11 @@ const isChosen = (text: string): boolean => flags.only?.some((only) => `${text}:
 
 const drawn = count === 0 ? [] : await loadSample(new Map([["impl", "!(sim|http)"]]), plan.seed, 2 * count + spare)
 // These import the simulator, so the sample must have been loaded before.
-const { playCampaign } = await import("#properties/harness/dev/strength/campaign/healthy-campaign.ts")
-const { PlantedBugs, summaryOf } = await import("#properties/harness/dev/strength/campaign/planted-bugs.ts")
-const { Mutants, scoreOf } = await import("#properties/harness/dev/strength/code-mutation/mutants.ts")
-const { playSuites } = await import("#properties/harness/dev/strength/code-mutation/runs.ts")
-const { bugs } = await import("#properties/harness/engine/bugs/catalogue.ts")
+const { playCampaign } = await import("#harness/dev/strength/campaign/healthy-campaign.ts")
+const { PlantedBugs, summaryOf } = await import("#harness/dev/strength/campaign/planted-bugs.ts")
+const { Mutants, scoreOf } = await import("#harness/dev/strength/code-mutation/mutants.ts")
+const { playSuites } = await import("#harness/dev/strength/code-mutation/runs.ts")
+const { bugs } = await import("#harness/bugs/catalogue.ts")
 
 const fileOf = (part: string): string => `reports/strength-${plan.seed}-${part}.json`
 const save = (part: string, results: object): void =>

@@ -1,13 +1,8 @@
 import { expect, it } from "vitest"
-import { areas, isIn } from "#properties/harness/dev/strength/untaken-branches/areas.ts"
-import { blockIn, readProfiles } from "#properties/harness/dev/strength/untaken-branches/blocks.ts"
-import {
-  accountFor,
-  openBlocks,
-  parseReasons,
-  storedReasons
-} from "#properties/harness/dev/strength/untaken-branches/reasons.ts"
-import { suites } from "#properties/harness/cases/suites.ts"
+import { areas, isIn } from "#harness/dev/strength/untaken-branches/areas.ts"
+import { blockIn, readProfiles } from "#harness/dev/strength/untaken-branches/blocks.ts"
+import { accountFor, openBlocks, parseReasons, storedReasons } from "#harness/dev/strength/untaken-branches/reasons.ts"
+import { suites } from "#properties/cases/suites.ts"
 
 const file = "k8s.io/kubernetes/pkg/controller/endpoint/sync.go"
 const source = ["func (e *Controller) sync() {", "if a {", "}", "if b {", "}", "}"]

@@ -6,20 +6,16 @@ import { execFileSync, spawnSync } from "node:child_process"
 import { existsSync, readFileSync, rmSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { parseArgs } from "node:util"
-import { type Area, areas, isIn } from "#properties/harness/dev/strength/untaken-branches/areas.ts"
-import {
-  readProfiles,
-  type SourceBlock,
-  withSources
-} from "#properties/harness/dev/strength/untaken-branches/blocks.ts"
+import { type Area, areas, isIn } from "#harness/dev/strength/untaken-branches/areas.ts"
+import { readProfiles, type SourceBlock, withSources } from "#harness/dev/strength/untaken-branches/blocks.ts"
 import {
   accountFor,
   openBlocks,
   type OpenFunction,
   storedReasons
-} from "#properties/harness/dev/strength/untaken-branches/reasons.ts"
-import { sumOf } from "#properties/harness/engine/counts.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+} from "#harness/dev/strength/untaken-branches/reasons.ts"
+import { sumOf } from "#harness/counts.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 const usage = `usage: npm run measure -- branches AREA [--from PROFILE]… [--case ID]… [--out DIR]
   AREA            ${Object.keys(areas).join(", ")}

@@ -4,8 +4,8 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, wr
 import { join } from "node:path"
 import { Effect } from "effect"
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest"
-import { isolated, requireIsolation } from "#properties/harness/external/adapters/isolation.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { isolated, requireIsolation } from "#harness/external/adapters/isolation.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
 
 const directory = newDirectory()

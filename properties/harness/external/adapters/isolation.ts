@@ -9,10 +9,10 @@
 import { chownSync, readlinkSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { Effect } from "effect"
-import { childProcess } from "#properties/harness/engine/processes/child.ts"
-import { temporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
-import { namespaceRequirements } from "#properties/harness/external/private-network.ts"
-import { BadInput, describeFileError } from "#properties/harness/engine/files/bad-input.ts"
+import { childProcess } from "#harness/processes/child.ts"
+import { temporaryDirectory } from "#harness/processes/temporary-directory.ts"
+import { namespaceRequirements } from "#harness/external/private-network.ts"
+import { BadInput, describeFileError } from "#harness/files/bad-input.ts"
 
 export interface Isolation {
   /** Becomes the process's root. It must exist, and serve no other purpose. */

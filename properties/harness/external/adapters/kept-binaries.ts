@@ -4,12 +4,12 @@
  */
 import { dirname } from "node:path"
 import { Effect } from "effect"
-import type { AdapterPackage } from "#properties/harness/external/adapters/module.ts"
-import { adapters } from "#properties/harness/external/adapters/table.ts"
-import { cachePath, type GoEnvironment } from "#properties/harness/external/go/cache.ts"
-import { overlayFor } from "#properties/harness/external/go/overlay.ts"
-import { runGo } from "#properties/harness/external/go/toolchain.ts"
-import type { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import type { AdapterPackage } from "#harness/external/adapters/module.ts"
+import { adapters } from "#harness/external/adapters/table.ts"
+import { cachePath, type GoEnvironment } from "#harness/external/go/cache.ts"
+import { overlayFor } from "#harness/external/go/overlay.ts"
+import { runGo } from "#harness/external/go/toolchain.ts"
+import type { BadInput } from "#harness/files/bad-input.ts"
 
 const goSettings = ["GOROOT", "GOVERSION", "GOFLAGS", "GOEXPERIMENT", "CGO_ENABLED"]
 

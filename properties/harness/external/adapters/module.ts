@@ -4,11 +4,11 @@ import { join, resolve } from "node:path"
 import { Effect } from "effect"
 import { globSync } from "tinyglobby"
 import { compareReleases, isAtLeast, releaseOf } from "#model/kinds/releases.ts"
-import type { Adapter, Project } from "#properties/harness/external/adapters/table.ts"
-import { cachedDirectory } from "#properties/harness/external/go/cache.ts"
-import { inCache, ownModuleVariables, runGo } from "#properties/harness/external/go/toolchain.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import type { Adapter, Project } from "#harness/external/adapters/table.ts"
+import { cachedDirectory } from "#harness/external/go/cache.ts"
+import { inCache, ownModuleVariables, runGo } from "#harness/external/go/toolchain.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
 
 /** With neither, the version is that of go/go.mod. */
 export interface Version {

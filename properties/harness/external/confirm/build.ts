@@ -1,14 +1,14 @@
 /** Builds the adapters of a whole cluster. */
 import { tmpdir } from "node:os"
 import { Effect } from "effect"
-import { requireIsolation } from "#properties/harness/external/adapters/isolation.ts"
-import { keptDirectory } from "#properties/harness/external/adapters/kept-binaries.ts"
-import { adapterPackage } from "#properties/harness/external/adapters/module.ts"
-import { adapters, apiServerAdapter } from "#properties/harness/external/adapters/table.ts"
-import { runGo } from "#properties/harness/external/go/toolchain.ts"
-import { buildAdapter, type Progress } from "#properties/harness/external/adapter-program.ts"
-import type { Kubernetes } from "#properties/harness/external/on-kubernetes/commands.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import { requireIsolation } from "#harness/external/adapters/isolation.ts"
+import { keptDirectory } from "#harness/external/adapters/kept-binaries.ts"
+import { adapterPackage } from "#harness/external/adapters/module.ts"
+import { adapters, apiServerAdapter } from "#harness/external/adapters/table.ts"
+import { runGo } from "#harness/external/go/toolchain.ts"
+import { buildAdapter, type Progress } from "#harness/external/adapter-program.ts"
+import type { Kubernetes } from "#harness/external/on-kubernetes/commands.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
 
 const requireGo: Effect.Effect<unknown, BadInput> = Effect.mapError(
   runGo({ program: "go", directory: tmpdir(), variables: {} }, ["version"]),

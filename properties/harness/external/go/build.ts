@@ -2,22 +2,15 @@
 import { existsSync, realpathSync, statSync } from "node:fs"
 import { basename, dirname, join, relative, resolve } from "node:path"
 import { Effect } from "effect"
-import { count, plural } from "#properties/harness/engine/counts.ts"
-import {
-  cachePath,
-  type GoEnvironment,
-  isIntact,
-  overlayFlag,
-  rootFor,
-  seal
-} from "#properties/harness/external/go/cache.ts"
-import { type ChangedFile, changesSince } from "#properties/harness/external/go/changed-lines.ts"
-import type { ReplacedFiles } from "#properties/harness/external/go/older-files.ts"
-import { isUntested, overlayFor } from "#properties/harness/external/go/overlay.ts"
-import { type GoPackage, listFormat, packagesIn } from "#properties/harness/external/go/packages.ts"
-import { selfTestFailure } from "#properties/harness/external/go/self-test.ts"
-import { inCache, type Invocation, runGo } from "#properties/harness/external/go/toolchain.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import { count, plural } from "#harness/counts.ts"
+import { cachePath, type GoEnvironment, isIntact, overlayFlag, rootFor, seal } from "#harness/external/go/cache.ts"
+import { type ChangedFile, changesSince } from "#harness/external/go/changed-lines.ts"
+import type { ReplacedFiles } from "#harness/external/go/older-files.ts"
+import { isUntested, overlayFor } from "#harness/external/go/overlay.ts"
+import { type GoPackage, listFormat, packagesIn } from "#harness/external/go/packages.ts"
+import { selfTestFailure } from "#harness/external/go/self-test.ts"
+import { inCache, type Invocation, runGo } from "#harness/external/go/toolchain.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
 
 export interface Built {
   /** The user's own packages in the binary, and the toolchain that built them. */

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, truncateSync, utimesSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { afterEach, expect, it, vi } from "vitest"
-import { cachePath, isIntact, keptCopy } from "#properties/harness/external/go/cache.ts"
+import { cachePath, isIntact, keptCopy } from "#harness/external/go/cache.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
 
 afterEach(() => void vi.unstubAllEnvs())

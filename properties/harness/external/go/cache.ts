@@ -12,7 +12,7 @@ import {
 } from "node:fs"
 import { homedir } from "node:os"
 import { dirname, join, resolve, sep } from "node:path"
-import { noteUse } from "#properties/harness/external/go/cache-expiry.ts"
+import { noteUse } from "#harness/external/go/cache-expiry.ts"
 
 export type GoEnvironment = Readonly<Record<"GOROOT" | "GOVERSION" | "GOMODCACHE", string>>
 

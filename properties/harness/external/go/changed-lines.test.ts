@@ -1,8 +1,8 @@
 import { mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs"
 import { dirname, join } from "node:path"
 import { afterEach, beforeEach, expect, it } from "vitest"
-import { changedLines, changesSince } from "#properties/harness/external/go/changed-lines.ts"
-import { olderFiles } from "#properties/harness/external/go/older-files.ts"
+import { changedLines, changesSince } from "#harness/external/go/changed-lines.ts"
+import { olderFiles } from "#harness/external/go/older-files.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
 import { commitAll } from "#properties/testing/git-repository.ts"
 

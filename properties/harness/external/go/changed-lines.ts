@@ -3,9 +3,9 @@ import { spawnSync } from "node:child_process"
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs"
 import { devNull } from "node:os"
 import { join, relative, resolve } from "node:path"
-import type { Block, CoveredBlock } from "#properties/harness/external/go/coverage.ts"
-import type { GoPackage } from "#properties/harness/external/go/packages.ts"
-import { treeOf } from "#properties/harness/engine/files/git-revision.ts"
+import type { Block, CoveredBlock } from "#harness/external/go/coverage.ts"
+import type { GoPackage } from "#harness/external/go/packages.ts"
+import { treeOf } from "#harness/files/git-revision.ts"
 
 export interface ChangedFile {
   readonly importPath: string

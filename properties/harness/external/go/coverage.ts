@@ -1,9 +1,9 @@
 /** The statement coverage of a program that was built with -cover. overlay/coverage.go.txt has the program's side. */
 import { dirname } from "node:path"
 import { Effect } from "effect"
-import { sumOf } from "#properties/harness/engine/counts.ts"
-import type { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { runAlone } from "#properties/harness/external/virtual-time/run-alone.ts"
+import { sumOf } from "#harness/counts.ts"
+import type { BadInput } from "#harness/files/bad-input.ts"
+import { runAlone } from "#harness/external/virtual-time/run-alone.ts"
 
 /** Statements that always run together. */
 export interface Block {

@@ -5,7 +5,7 @@
 import { spawnSync } from "node:child_process"
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { treeOf } from "#properties/harness/engine/files/git-revision.ts"
+import { treeOf } from "#harness/files/git-revision.ts"
 
 /** By the real path of a file in the work tree: the file that is read in its place, or "" if there is none. */
 export type ReplacedFiles = ReadonlyMap<string, string>

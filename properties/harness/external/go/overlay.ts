@@ -1,7 +1,7 @@
 /** The changes to Go's standard library that put a program on the simulator's clock, for `go build -overlay`. */
 import { existsSync, readFileSync } from "node:fs"
 import { join } from "node:path"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 
 /** No edit adds a line, so stack traces keep their line numbers. */
 interface Edit {

@@ -1,7 +1,7 @@
 /** Decides whether a release of Go with which Plimsoll was not tested may have virtual time. */
 import { Effect } from "effect"
-import { buildOwn, type Invocation } from "#properties/harness/external/go/toolchain.ts"
-import { runAlone } from "#properties/harness/external/virtual-time/run-alone.ts"
+import { buildOwn, type Invocation } from "#harness/external/go/toolchain.ts"
+import { runAlone } from "#harness/external/virtual-time/run-alone.ts"
 
 const seeds = [1, 1, 1, 2]
 

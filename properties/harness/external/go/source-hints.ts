@@ -4,10 +4,10 @@
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { Effect } from "effect"
-import type { Built } from "#properties/harness/external/go/build.ts"
-import { buildOwn, runGo } from "#properties/harness/external/go/toolchain.ts"
-import { temporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
-import type { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import type { Built } from "#harness/external/go/build.ts"
+import { buildOwn, runGo } from "#harness/external/go/toolchain.ts"
+import { temporaryDirectory } from "#harness/processes/temporary-directory.ts"
+import type { BadInput } from "#harness/files/bad-input.ts"
 
 type Constants = Readonly<Record<string, ReadonlyArray<string | number>>>
 

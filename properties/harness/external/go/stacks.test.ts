@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { purposeOf } from "#properties/harness/external/go/stacks.ts"
+import { purposeOf } from "#harness/external/go/stacks.ts"
 
 const timer = ["time.newTimer", "time.NewTimer", "k8s.io/utils/clock.RealClock.NewTimer"]
 const ticker = ["time.newTimer", "time.NewTicker", "k8s.io/utils/clock.RealClock.NewTicker"]

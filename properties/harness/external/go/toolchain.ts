@@ -4,10 +4,10 @@ import { tmpdir } from "node:os"
 import { dirname } from "node:path"
 import { createInterface } from "node:readline"
 import { Effect } from "effect"
-import { cachedModule, cachePath } from "#properties/harness/external/go/cache.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { childProcess } from "#properties/harness/engine/processes/child.ts"
-import { BadInput, describeFileError } from "#properties/harness/engine/files/bad-input.ts"
+import { cachedModule, cachePath } from "#harness/external/go/cache.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { childProcess } from "#harness/processes/child.ts"
+import { BadInput, describeFileError } from "#harness/files/bad-input.ts"
 
 /** How to call `go` for one package. */
 export interface Invocation {

@@ -3,9 +3,9 @@ import { join } from "node:path"
 import { partsOf, type Replaceable, replaceableControllers } from "#model/events/replaceable.ts"
 import { clusterCidr } from "#model/limits/controllers/node-ipam.ts"
 import { heartbeatsEvery } from "#model/objects/heartbeats.ts"
-import { type Adapter, adapters, apiServerAdapter, counterparts } from "#properties/harness/external/adapters/table.ts"
-import { replacedIn, type Topology } from "#properties/harness/engine/generators/run-input.ts"
-import type { Commands } from "#properties/harness/external/server/real-components.ts"
+import { type Adapter, adapters, apiServerAdapter, counterparts } from "#harness/external/adapters/table.ts"
+import { replacedIn, type Topology } from "#harness/generate/run-input.ts"
+import type { Commands } from "#harness/external/server/real-components.ts"
 
 export interface Kubernetes {
   /** "Kubernetes 1.36.3". */

@@ -9,9 +9,9 @@ import { externalWriter } from "#model/events/api-server.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import { builtInResourceOf } from "#model/kinds/catalogue.ts"
 import { parseExactJson } from "#model/objects/large-integers.ts"
-import type { KeyChange, MemberOutput } from "#properties/harness/engine/generators/member-output.ts"
-import { methodOf, type WatchResponse } from "#properties/harness/external/real-etcd/api.ts"
-import type { GrpcClient } from "#properties/harness/external/real-etcd/grpc.ts"
+import type { KeyChange, MemberOutput } from "#harness/generate/member-output.ts"
+import { methodOf, type WatchResponse } from "#harness/external/real-etcd/api.ts"
+import type { GrpcClient } from "#harness/external/real-etcd/grpc.ts"
 
 type Change = WatchResponse["events"][number]
 

@@ -1,16 +1,16 @@
 /** Starts the real etcd members and API servers of a run, each beside its stand-in on a control-plane machine. */
 import { Effect, type Scope } from "effect"
 import { readinessPeriod_ms } from "#model/limits/api-server.ts"
-import { controlPlane, type Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { RealApiServer } from "#properties/harness/external/on-kubernetes/api-server.ts"
-import { Commits } from "#properties/harness/external/on-kubernetes/commits.ts"
-import { serverFlags, writeCredentials } from "#properties/harness/external/on-kubernetes/server-command.ts"
-import { WatchedMember } from "#properties/harness/external/on-kubernetes/watched-member.ts"
-import { temporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
-import type { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { clientPort, memberCommand, settingFlagsOf } from "#properties/harness/external/real-etcd/command.ts"
-import type { Ensemble } from "#properties/harness/external/real-etcd/member-process.ts"
-import { openMachines } from "#properties/harness/external/virtual-time/machines.ts"
+import { controlPlane, type Topology } from "#harness/generate/run-input.ts"
+import { RealApiServer } from "#harness/external/on-kubernetes/api-server.ts"
+import { Commits } from "#harness/external/on-kubernetes/commits.ts"
+import { serverFlags, writeCredentials } from "#harness/external/on-kubernetes/server-command.ts"
+import { WatchedMember } from "#harness/external/on-kubernetes/watched-member.ts"
+import { temporaryDirectory } from "#harness/processes/temporary-directory.ts"
+import type { BadInput } from "#harness/files/bad-input.ts"
+import { clientPort, memberCommand, settingFlagsOf } from "#harness/external/real-etcd/command.ts"
+import type { Ensemble } from "#harness/external/real-etcd/member-process.ts"
+import { openMachines } from "#harness/external/virtual-time/machines.ts"
 
 export interface ControlPlaneCommands {
   readonly etcd: ReadonlyArray<string>

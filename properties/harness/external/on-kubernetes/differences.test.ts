@@ -1,10 +1,6 @@
 import { expect, it } from "vitest"
-import {
-  differenceText,
-  endDifferences,
-  firstDifference
-} from "#properties/harness/external/on-kubernetes/differences.ts"
-import { statesOf, Versions } from "#properties/harness/external/on-kubernetes/object-states.ts"
+import { differenceText, endDifferences, firstDifference } from "#harness/external/on-kubernetes/differences.ts"
+import { statesOf, Versions } from "#harness/external/on-kubernetes/object-states.ts"
 
 const pod = (suffix: string, phase: string, nodeName = "a") => ({
   kind: "Pod",

@@ -1,11 +1,6 @@
 /** Finds the objects in which a simulated run and one on Kubernetes differ. */
 import type { Line } from "#model/events.ts"
-import {
-  type Fields,
-  type ObjectStates,
-  statesOf,
-  Versions
-} from "#properties/harness/external/on-kubernetes/object-states.ts"
+import { type Fields, type ObjectStates, statesOf, Versions } from "#harness/external/on-kubernetes/object-states.ts"
 
 export interface Difference {
   /** "Pod default/web-*-*". */

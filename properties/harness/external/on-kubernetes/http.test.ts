@@ -2,8 +2,8 @@ import { expect, it } from "vitest"
 import { builtInApiResource } from "#impl/http/api-resources.ts"
 import { targetOf } from "#impl/http/paths.ts"
 import { requestOf } from "#impl/http/requests.ts"
-import { httpRequestOf } from "#properties/harness/external/on-kubernetes/http-request.ts"
-import { frameOf, revisionIn, watchEventOf } from "#properties/harness/external/on-kubernetes/http-response.ts"
+import { httpRequestOf } from "#harness/external/on-kubernetes/http-request.ts"
+import { frameOf, revisionIn, watchEventOf } from "#harness/external/on-kubernetes/http-response.ts"
 
 const resources = ["pods", "nodes", "deployments"].map(builtInApiResource)
 const [pods] = resources

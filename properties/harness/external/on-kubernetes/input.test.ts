@@ -1,9 +1,9 @@
 import { rmSync } from "node:fs"
 import { expect, it, onTestFinished, vi } from "vitest"
-import { generateWholeRun } from "#properties/harness/engine/generators.ts"
-import { gpus } from "#properties/harness/engine/generators/sessions/devices.ts"
-import { commandsFor } from "#properties/harness/external/on-kubernetes/commands.ts"
-import { boot_ms, onKubernetes, whyNotPlayable } from "#properties/harness/external/on-kubernetes/input.ts"
+import { generateWholeRun } from "#harness/generate.ts"
+import { gpus } from "#harness/generate/sessions/devices.ts"
+import { commandsFor } from "#harness/external/on-kubernetes/commands.ts"
+import { boot_ms, onKubernetes, whyNotPlayable } from "#harness/external/on-kubernetes/input.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 
 const given = { ...generateWholeRun(1, 0), operations: [], faults: [], coreFaults: [] }

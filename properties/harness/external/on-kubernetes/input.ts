@@ -6,13 +6,9 @@ import { allReplaced } from "#model/events/replaceable.ts"
 import type { Step } from "#model/events/steps.ts"
 import { builtInResources } from "#model/kinds/catalogue.ts"
 import { machineOf } from "#properties/framework/faults.ts"
-import { controlPlane, type RunInput, type Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { atFixedTime } from "#properties/harness/engine/run/directed-steps.ts"
-import {
-  aimedAtRelays,
-  whyUnplayable,
-  withSimulatedProcesses
-} from "#properties/harness/external/server/without-input.ts"
+import { controlPlane, type RunInput, type Topology } from "#harness/generate/run-input.ts"
+import { atFixedTime } from "#harness/run/directed-steps.ts"
+import { aimedAtRelays, whyUnplayable, withSimulatedProcesses } from "#harness/external/server/without-input.ts"
 import { isServer } from "#properties/framework/history/interruptions.ts"
 
 /** ASSUMED: a real API server serves by then, and a simulated one does so almost at once. */

@@ -5,11 +5,7 @@
 import type { Line } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { isRecord } from "#model/objects/record.ts"
-import {
-  isDeviation,
-  isRejectedByChance,
-  withoutDeviations
-} from "#properties/harness/external/on-kubernetes/deviating-fields.ts"
+import { isDeviation, isRejectedByChance, withoutDeviations } from "#harness/external/on-kubernetes/deviating-fields.ts"
 import { isChange } from "#properties/framework/history.ts"
 
 /** By a path without list indexes: the values there, sorted and joined. */

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { aimedAtSamePods } from "#properties/harness/external/on-kubernetes/placement.ts"
+import { aimedAtSamePods } from "#harness/external/on-kubernetes/placement.ts"
 
 const workers = ["a", "b", "c"].map((letter) => ({ name: `node-${letter}`, zone: `zone-${letter}` }))
 const apply = { type: "apply", objects: [{ spec: { nodeName: "node-a" } }] }

@@ -5,8 +5,8 @@
 import type { Line } from "#model/events.ts"
 import type { Step } from "#model/events/steps.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import type { RunInput, Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { ObjectStates } from "#properties/harness/external/on-kubernetes/object-states.ts"
+import type { RunInput, Topology } from "#harness/generate/run-input.ts"
+import { ObjectStates } from "#harness/external/on-kubernetes/object-states.ts"
 import { isChange } from "#properties/framework/history.ts"
 
 /** A bound pod: its entry in `ObjectStates`, and its node and zone. */

@@ -5,10 +5,10 @@ import { join } from "node:path"
 import { defaultServiceRange } from "#impl/api-server/services/system.ts"
 import { disabledAdmissionPluginsOf } from "#impl/cluster.ts"
 import { certifyFromSeed } from "#impl/http/certificates.ts"
-import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { securePort } from "#properties/harness/external/on-kubernetes/api-server.ts"
-import { streams_max } from "#properties/harness/external/on-kubernetes/server-link.ts"
-import type { Simulation } from "#properties/harness/external/virtual-time/simulation.ts"
+import type { Topology } from "#harness/generate/run-input.ts"
+import { securePort } from "#harness/external/on-kubernetes/api-server.ts"
+import { streams_max } from "#harness/external/on-kubernetes/server-link.ts"
+import type { Simulation } from "#harness/external/virtual-time/simulation.ts"
 
 export interface Credentials {
   /** Of an administrator. */

@@ -12,9 +12,9 @@ import { connect as connectTls } from "node:tls"
 import { noSuchPath } from "#impl/api-server/status.ts"
 import type { ApiResource } from "#impl/http/api-resources.ts"
 import type { ClientFrame, ServerFrame, User } from "#impl/ports/api.ts"
-import { originOf } from "#properties/harness/external/on-kubernetes/commits.ts"
-import { httpRequestOf } from "#properties/harness/external/on-kubernetes/http-request.ts"
-import { frameOf, type HttpResponse, watchEventOf } from "#properties/harness/external/on-kubernetes/http-response.ts"
+import { originOf } from "#harness/external/on-kubernetes/commits.ts"
+import { httpRequestOf } from "#harness/external/on-kubernetes/http-request.ts"
+import { frameOf, type HttpResponse, watchEventOf } from "#harness/external/on-kubernetes/http-response.ts"
 
 export interface LinkOptions {
   /** Of an administrator. */

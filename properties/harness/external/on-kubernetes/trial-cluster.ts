@@ -1,13 +1,13 @@
 /** The real components in one trial of a user's controller. They follow their relays while the trial does its steps. */
 import { Effect, type Scope } from "effect"
 import type { Line } from "#model/events.ts"
-import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { commandsFor, type Kubernetes } from "#properties/harness/external/on-kubernetes/commands.ts"
-import { boot_ms } from "#properties/harness/external/on-kubernetes/input.ts"
-import type { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import type { LiveCluster } from "#properties/harness/external/server/live-cluster.ts"
-import type { Endpoint } from "#properties/harness/external/server/private-server.ts"
-import { RealComponents, type StartOptions } from "#properties/harness/external/server/real-components.ts"
+import type { Topology } from "#harness/generate/run-input.ts"
+import { commandsFor, type Kubernetes } from "#harness/external/on-kubernetes/commands.ts"
+import { boot_ms } from "#harness/external/on-kubernetes/input.ts"
+import type { BadInput } from "#harness/files/bad-input.ts"
+import type { LiveCluster } from "#harness/external/server/live-cluster.ts"
+import type { Endpoint } from "#harness/external/server/private-server.ts"
+import { RealComponents, type StartOptions } from "#harness/external/server/real-components.ts"
 
 export class TrialCluster {
   readonly #components: RealComponents

@@ -3,11 +3,11 @@
  */
 import { compactionKey } from "#impl/api-server/codec.ts"
 import type { ClientFrame, Operation, Request } from "#impl/ports/etcd.ts"
-import type { MemberOutput } from "#properties/harness/engine/generators/member-output.ts"
-import type { Commits } from "#properties/harness/external/on-kubernetes/commits.ts"
-import { request } from "#properties/harness/external/real-etcd/client.ts"
-import { GrpcClient } from "#properties/harness/external/real-etcd/grpc.ts"
-import { type Ensemble, MemberProcess } from "#properties/harness/external/real-etcd/member-process.ts"
+import type { MemberOutput } from "#harness/generate/member-output.ts"
+import type { Commits } from "#harness/external/on-kubernetes/commits.ts"
+import { request } from "#harness/external/real-etcd/client.ts"
+import { GrpcClient } from "#harness/external/real-etcd/grpc.ts"
+import { type Ensemble, MemberProcess } from "#harness/external/real-etcd/member-process.ts"
 
 /** Kubernetes stores the revision of a compaction as a bare number. */
 const asStored = (operation: Operation): Operation => {

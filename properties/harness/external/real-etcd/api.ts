@@ -5,7 +5,7 @@
  */
 import type { Root } from "protobufjs"
 import { protobuf } from "#impl/http/protobuf/library.ts"
-import type { Method } from "#properties/harness/external/real-etcd/grpc.ts"
+import type { Method } from "#harness/external/real-etcd/grpc.ts"
 
 /** Values that are not UTF-8 need "bytes". */
 type ValueType = "string" | "bytes"

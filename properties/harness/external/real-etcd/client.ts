@@ -1,10 +1,10 @@
 /** Speaks the simulator's protocol of etcd to a real member, by translating it to gRPC. */
 import type { ClientFrame, KeyValue, Operation, OperationResult, Request, Response } from "#impl/ports/etcd.ts"
-import type { MemberFrame } from "#properties/harness/engine/generators/member-output.ts"
-import { configMap } from "#properties/harness/engine/generators/operations/etcd-values.ts"
-import * as api from "#properties/harness/external/real-etcd/api.ts"
-import type { GrpcClient, GrpcStream } from "#properties/harness/external/real-etcd/grpc.ts"
-import { StreamNotifications } from "#properties/harness/external/real-etcd/stream-notifications.ts"
+import type { MemberFrame } from "#harness/generate/member-output.ts"
+import { configMap } from "#harness/generate/operations/etcd-values.ts"
+import * as api from "#harness/external/real-etcd/api.ts"
+import type { GrpcClient, GrpcStream } from "#harness/external/real-etcd/grpc.ts"
+import { StreamNotifications } from "#harness/external/real-etcd/stream-notifications.ts"
 
 const allWatches = -1
 

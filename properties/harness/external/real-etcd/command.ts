@@ -2,10 +2,10 @@
 import { existsSync } from "node:fs"
 import { resolve } from "node:path"
 import { Effect } from "effect"
-import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { temporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
-import type { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { runAlone } from "#properties/harness/external/virtual-time/run-alone.ts"
+import type { Topology } from "#harness/generate/run-input.ts"
+import { temporaryDirectory } from "#harness/processes/temporary-directory.ts"
+import type { BadInput } from "#harness/files/bad-input.ts"
+import { runAlone } from "#harness/external/virtual-time/run-alone.ts"
 
 export const clientPort = 2379
 const peerPort = 2380

@@ -3,8 +3,8 @@
  * it. Any other answer waits until the history has reached its revision, so that the properties can compare the two.
  */
 import type { WatchEvent } from "#impl/ports/etcd.ts"
-import { byRevision } from "#properties/harness/engine/run/etcd-relay/by-revision.ts"
-import type { MemberOutput } from "#properties/harness/engine/generators/member-output.ts"
+import { byRevision } from "#harness/run/etcd-relay/by-revision.ts"
+import type { MemberOutput } from "#harness/generate/member-output.ts"
 
 type Emit = (output: MemberOutput) => void
 

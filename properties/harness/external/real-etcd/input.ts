@@ -2,9 +2,9 @@
 import { Struct } from "effect"
 import type { Fault } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
-import { validFaults } from "#properties/harness/engine/generators/fault-constraints.ts"
-import type { RunInput, Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { atFixedTime } from "#properties/harness/engine/run/directed-steps.ts"
+import { validFaults } from "#harness/generate/fault-constraints.ts"
+import type { RunInput, Topology } from "#harness/generate/run-input.ts"
+import { atFixedTime } from "#harness/run/directed-steps.ts"
 
 /** Undefined if the input can be played against real members. */
 export const whyNotOfEtcd = ({ script, topology }: RunInput): string | undefined =>

@@ -2,12 +2,12 @@
 import type { Duplex } from "node:stream"
 import type { ClientFrame, ServerFrame } from "#impl/ports/etcd.ts"
 import type { ObservedEtcdEvent } from "#model/events/etcd-observed.ts"
-import { configMap, prefix } from "#properties/harness/engine/generators/operations/etcd-values.ts"
-import { methodOf, type StatusResponse } from "#properties/harness/external/real-etcd/api.ts"
-import { EtcdClient, request } from "#properties/harness/external/real-etcd/client.ts"
-import { GrpcClient } from "#properties/harness/external/real-etcd/grpc.ts"
-import type { CommittedHistory } from "#properties/harness/external/real-etcd/history.ts"
-import type { MemberOutput } from "#properties/harness/engine/generators/member-output.ts"
+import { configMap, prefix } from "#harness/generate/operations/etcd-values.ts"
+import { methodOf, type StatusResponse } from "#harness/external/real-etcd/api.ts"
+import { EtcdClient, request } from "#harness/external/real-etcd/client.ts"
+import { GrpcClient } from "#harness/external/real-etcd/grpc.ts"
+import type { CommittedHistory } from "#harness/external/real-etcd/history.ts"
+import type { MemberOutput } from "#harness/generate/member-output.ts"
 
 const probeKey = `${prefix}probe`
 

@@ -3,20 +3,20 @@
  */
 import { basename } from "node:path"
 import type { Duplex } from "node:stream"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { clientPort } from "#properties/harness/external/real-etcd/command.ts"
-import type { StandIn } from "#properties/harness/engine/run/stand-in.ts"
-import type { BlockReader } from "#properties/harness/external/server/block-reader.ts"
-import type { LiveCluster } from "#properties/harness/external/server/live-cluster.ts"
-import { LogExcerpt } from "#properties/harness/external/server/log-excerpt.ts"
-import type { Machines } from "#properties/harness/external/virtual-time/machines.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { clientPort } from "#harness/external/real-etcd/command.ts"
+import type { StandIn } from "#harness/run/stand-in.ts"
+import type { BlockReader } from "#harness/external/server/block-reader.ts"
+import type { LiveCluster } from "#harness/external/server/live-cluster.ts"
+import { LogExcerpt } from "#harness/external/server/log-excerpt.ts"
+import type { Machines } from "#harness/external/virtual-time/machines.ts"
 import {
   type Delays,
   type Exited,
   type MachineProcess,
   setDelays
-} from "#properties/harness/external/virtual-time/machines/machine-process.ts"
-import type { VirtualProcess } from "#properties/harness/external/virtual-time/process.ts"
+} from "#harness/external/virtual-time/machines/machine-process.ts"
+import type { VirtualProcess } from "#harness/external/virtual-time/process.ts"
 
 /** What the members of a run share. */
 export interface Ensemble {

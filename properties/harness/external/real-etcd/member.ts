@@ -1,15 +1,11 @@
 /** One real etcd member in the rig: its process, and the link between that and its relay. */
 import type { ClientFrame } from "#impl/ports/etcd.ts"
-import type { MemberOutput } from "#properties/harness/engine/generators/member-output.ts"
-import type { CommittedHistory } from "#properties/harness/external/real-etcd/history.ts"
-import { MemberLink } from "#properties/harness/external/real-etcd/link.ts"
-import {
-  type Ensemble,
-  MemberProcess,
-  type MemberSetup
-} from "#properties/harness/external/real-etcd/member-process.ts"
-import type { EtcdRelay } from "#properties/harness/engine/run/etcd-relay.ts"
-import type { LiveCluster } from "#properties/harness/external/server/live-cluster.ts"
+import type { MemberOutput } from "#harness/generate/member-output.ts"
+import type { CommittedHistory } from "#harness/external/real-etcd/history.ts"
+import { MemberLink } from "#harness/external/real-etcd/link.ts"
+import { type Ensemble, MemberProcess, type MemberSetup } from "#harness/external/real-etcd/member-process.ts"
+import type { EtcdRelay } from "#harness/run/etcd-relay.ts"
+import type { LiveCluster } from "#harness/external/server/live-cluster.ts"
 
 export interface RigSetup extends Pick<MemberSetup, "command" | "delays"> {
   readonly index: number

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { StreamNotifications } from "#properties/harness/external/real-etcd/stream-notifications.ts"
+import { StreamNotifications } from "#harness/external/real-etcd/stream-notifications.ts"
 
 /** One progress request lies between the requests of the watches 1 and 2, which are confirmed at revision 5. */
 const stream = (): StreamNotifications => {

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs"
 import { expect, it, onTestFinished } from "vitest"
 import { parseAllDocuments } from "yaml"
 import { locate } from "#model/kinds/catalogue.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { served } from "#properties/testing/served.ts"
 import { driver } from "#model/objects/volume-constants.ts"
 

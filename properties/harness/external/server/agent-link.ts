@@ -1,7 +1,7 @@
 /** The connection between a node agent's adapter and its relay. Each message is a line of JSON. */
 import { StringDecoder } from "node:string_decoder"
-import { kinds, noBytes } from "#properties/harness/external/virtual-time/protocol.ts"
-import type { Carrier, Send } from "#properties/harness/external/virtual-time/sockets.ts"
+import { kinds, noBytes } from "#harness/external/virtual-time/protocol.ts"
+import type { Carrier, Send } from "#harness/external/virtual-time/sockets.ts"
 
 /** The adapter dials this address, which exists only in the simulation. */
 export const linkAddress = "127.0.0.1:2"

@@ -4,8 +4,8 @@ import type { Request } from "#impl/ports/api.ts"
 import { cloudCallResource } from "#impl/ports/cloud.ts"
 import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import { type Manifest, notSimulated } from "#model/objects/not-simulated.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
-import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
+import { knownSecrets } from "#harness/secrets/known-secrets.ts"
 
 /** A session may last for days. */
 const warnings_max = 50

@@ -1,6 +1,6 @@
 /** What a client sees of the kubelet's status, the API server's endpoints and the zones of volumes. */
 import { expect, it } from "vitest"
-import { withSimulatedDriver } from "#properties/harness/manifests/cluster-description/storage.ts"
+import { withSimulatedDriver } from "#harness/manifests/cluster-description/storage.ts"
 import { recordingCluster } from "#properties/testing/recording-cluster.ts"
 
 it("the kubelet reports its address, the generation, resources and refusals", async () => {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
-import { RelayState } from "#properties/harness/external/server/component-process.ts"
+import { RelayState } from "#harness/external/server/component-process.ts"
 
 it.each([
   ["external/kubectl", "kube-scheduler", true],

@@ -4,27 +4,18 @@
  */
 import { Effect, Exit, type Scope } from "effect"
 import type { Line } from "#model/events.ts"
-import { type RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { abortable } from "#properties/harness/engine/processes/pool.ts"
-import type { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import type { Broken, Options } from "#properties/harness/engine/run.ts"
-import type { Reading } from "#properties/harness/external/server/block-reader.ts"
-import { ComponentProcess } from "#properties/harness/external/server/component-process.ts"
-import {
-  type Finished,
-  LiveCluster,
-  type LiveOptions,
-  startingNow
-} from "#properties/harness/external/server/live-cluster.ts"
-import { type Endpoint, realTimeEndpoint, virtualEndpoint } from "#properties/harness/external/server/private-server.ts"
-import {
-  type Commands,
-  RealComponents,
-  type StartOptions
-} from "#properties/harness/external/server/real-components.ts"
-import type { SessionFiles } from "#properties/harness/external/server/session-files.ts"
-import { sampleEvery_ms } from "#properties/harness/external/server/cpu-waits.ts"
-import type { ResponseCounts } from "#properties/harness/external/server/responses.ts"
+import { type RunInput } from "#harness/generate/run-input.ts"
+import { abortable } from "#harness/processes/pool.ts"
+import type { BadInput } from "#harness/files/bad-input.ts"
+import type { Broken, Options } from "#harness/run.ts"
+import type { Reading } from "#harness/external/server/block-reader.ts"
+import { ComponentProcess } from "#harness/external/server/component-process.ts"
+import { type Finished, LiveCluster, type LiveOptions, startingNow } from "#harness/external/server/live-cluster.ts"
+import { type Endpoint, realTimeEndpoint, virtualEndpoint } from "#harness/external/server/private-server.ts"
+import { type Commands, RealComponents, type StartOptions } from "#harness/external/server/real-components.ts"
+import type { SessionFiles } from "#harness/external/server/session-files.ts"
+import { sampleEvery_ms } from "#harness/external/server/cpu-waits.ts"
+import type { ResponseCounts } from "#harness/external/server/responses.ts"
 
 export interface ComponentOptions extends Commands, Pick<StartOptions, "onOutput"> {
   /** On virtual time, how long a process may compute or block at a stretch. */

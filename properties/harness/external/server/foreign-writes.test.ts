@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from "vitest"
 import { charts } from "#model/cluster.ts"
-import { properties } from "#properties/all.ts"
+import { properties } from "#properties/kubernetes/all.ts"
 import { ownedParts } from "#properties/framework/foreign-writes.ts"
 import { served } from "#properties/testing/served.ts"
 

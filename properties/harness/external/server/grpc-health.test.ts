@@ -1,7 +1,7 @@
 import { connect } from "node:http2"
 import { Duplex } from "node:stream"
 import { expect, it, onTestFinished } from "vitest"
-import { grpcHealthServer } from "#properties/harness/external/server/grpc-health.ts"
+import { grpcHealthServer } from "#harness/external/server/grpc-health.ts"
 
 it.each([
   ["", 1],

@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { expect, it, onTestFinished } from "vitest"
 import { served } from "#properties/testing/served.ts"
-import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
+import { drawValues } from "#harness/generate/draw-values.ts"
 
 const cases = Number(process.env.PLIMSOLL_CASES ?? 600)
 const template = { metadata: { labels: { app: "a" } }, spec: { containers: [{ name: "a", image: "a" }] } }

@@ -1,7 +1,7 @@
 /** The fault "namesake": an object is replaced by a copy with a new uid. */
 import type { Mutation } from "#impl/client/recorder.ts"
-import type { LiveCluster } from "#properties/harness/external/server/live-cluster.ts"
-import { sendOwn } from "#properties/harness/external/server/owned-controller.ts"
+import type { LiveCluster } from "#harness/external/server/live-cluster.ts"
+import { sendOwn } from "#harness/external/server/owned-controller.ts"
 
 /** Deletes the target of a deletion whatever its finalizers, and creates the copy. */
 export const replaceByNamesake = async (cluster: LiveCluster, write: Mutation): Promise<void> => {

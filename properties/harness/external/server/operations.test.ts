@@ -1,7 +1,7 @@
 /** operations.json has the methods of each path in the OpenAPI documents of a kube-apiserver 1.36.3. */
 import { expect, it, onTestFinished } from "vitest"
 import { noSuchPath } from "#impl/api-server/status.ts"
-import operations from "#properties/harness/external/server/operations.json" with { type: "json" }
+import operations from "#harness/external/server/operations.json" with { type: "json" }
 import { served } from "#properties/testing/served.ts"
 
 const notSimulated = /^\/api\/v1\/.*\/(attach|exec|portforward|proxy|proxy\/\{path\}|resize)$/

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "no
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { expect, it, onTestFinished } from "vitest"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { cluster } from "#properties/library.ts"
 import { launcher, newDirectory, plimsoll } from "#properties/testing/cli.ts"
 

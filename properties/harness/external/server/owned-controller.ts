@@ -4,8 +4,8 @@ import type { Backend } from "#impl/http/backend.ts"
 import type { Request } from "#impl/ports/api.ts"
 import { type ApiObject, keyOf } from "#model/kinds.ts"
 import type { Lease } from "#model/objects/lease.ts"
-import type { LiveCluster } from "#properties/harness/external/server/live-cluster.ts"
-import { type Invocation, Supervisor, type SupervisorOptions } from "#properties/harness/external/server/supervisor.ts"
+import type { LiveCluster } from "#harness/external/server/live-cluster.ts"
+import { type Invocation, Supervisor, type SupervisorOptions } from "#harness/external/server/supervisor.ts"
 
 export interface OwnedOptions extends Omit<SupervisorOptions, "backend" | "invocation" | "onExit"> {
   readonly invocationFor?: (replica: number) => Invocation

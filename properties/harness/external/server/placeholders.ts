@@ -1,6 +1,6 @@
 /** Fills the placeholders by which a command's arguments name the cluster. */
 import { readFileSync, writeFileSync } from "node:fs"
-import { credentialsIn } from "#properties/harness/external/server/kubeconfig.ts"
+import { credentialsIn } from "#harness/external/server/kubeconfig.ts"
 
 const placeholder = /\{(kubeconfig|server|token|ca)\}/g
 

@@ -5,10 +5,10 @@
  */
 import type { AdapterMessage, RelayMessage } from "#impl/ports/kubelet-adapter.ts"
 import type { Response } from "#impl/ports/node-network.ts"
-import type { Peers } from "#properties/harness/external/server/agent-processes.ts"
-import { beginsHttp2, grpcHealthServer } from "#properties/harness/external/server/grpc-health.ts"
-import { kinds, noBytes } from "#properties/harness/external/virtual-time/protocol.ts"
-import type { Carrier, Send } from "#properties/harness/external/virtual-time/sockets.ts"
+import type { Peers } from "#harness/external/server/agent-processes.ts"
+import { beginsHttp2, grpcHealthServer } from "#harness/external/server/grpc-health.ts"
+import { kinds, noBytes } from "#harness/external/virtual-time/protocol.ts"
+import type { Carrier, Send } from "#harness/external/virtual-time/sockets.ts"
 
 export class PodConnections implements Peers {
   readonly #toRelay: (message: AdapterMessage) => void

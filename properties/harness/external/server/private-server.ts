@@ -1,15 +1,11 @@
 /** A server and a temporary kubeconfig for it, for a command that Plimsoll starts itself. */
 import { Effect, type Scope } from "effect"
 import { listen, type Listening, type ListenOptions } from "#impl/http/server.ts"
-import { temporaryFile } from "#properties/harness/engine/processes/temporary-directory.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { type PrivateNetwork, privateNetwork } from "#properties/harness/external/private-network.ts"
-import { kubeconfigOf } from "#properties/harness/external/server/kubeconfig.ts"
-import {
-  openSimulation,
-  type Simulation,
-  type SimulationOptions
-} from "#properties/harness/external/virtual-time/simulation.ts"
+import { temporaryFile } from "#harness/processes/temporary-directory.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { type PrivateNetwork, privateNetwork } from "#harness/external/private-network.ts"
+import { kubeconfigOf } from "#harness/external/server/kubeconfig.ts"
+import { openSimulation, type Simulation, type SimulationOptions } from "#harness/external/virtual-time/simulation.ts"
 
 export interface PrivateServer {
   readonly server: Listening

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process"
 import { rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
-import { kubeconfigOf } from "#properties/harness/external/server/kubeconfig.ts"
+import { kubeconfigOf } from "#harness/external/server/kubeconfig.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
 import { served } from "#properties/testing/served.ts"
 

@@ -1,7 +1,7 @@
 /** Sends the same requests to a served cluster and to a real kube-apiserver, and compares the responses. */
 import { readFileSync, rmSync } from "node:fs"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
 import { ControlPlane } from "#properties/testing/control-plane.ts"
 import { served } from "#properties/testing/served.ts"

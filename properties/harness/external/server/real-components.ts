@@ -2,19 +2,19 @@
 import { Effect, type Scope } from "effect"
 import type { Line } from "#model/events.ts"
 import { electionOf, isNodeAgent, type NodeAgent } from "#model/events/replaceable.ts"
-import { relaysOf, replacedIn, type Topology } from "#properties/harness/engine/generators/run-input.ts"
+import { relaysOf, replacedIn, type Topology } from "#harness/generate/run-input.ts"
 import {
   type ControlPlane,
   type ControlPlaneCommands,
   startControlPlane
-} from "#properties/harness/external/on-kubernetes/control-plane.ts"
-import { temporaryDirectory } from "#properties/harness/engine/processes/temporary-directory.ts"
-import type { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { type AgentOptions, AgentProcesses } from "#properties/harness/external/server/agent-processes.ts"
-import { ComponentProcess, RelayState } from "#properties/harness/external/server/component-process.ts"
-import type { LiveCluster } from "#properties/harness/external/server/live-cluster.ts"
-import { PodConnections } from "#properties/harness/external/server/pod-connections.ts"
-import type { Endpoint } from "#properties/harness/external/server/private-server.ts"
+} from "#harness/external/on-kubernetes/control-plane.ts"
+import { temporaryDirectory } from "#harness/processes/temporary-directory.ts"
+import type { BadInput } from "#harness/files/bad-input.ts"
+import { type AgentOptions, AgentProcesses } from "#harness/external/server/agent-processes.ts"
+import { ComponentProcess, RelayState } from "#harness/external/server/component-process.ts"
+import type { LiveCluster } from "#harness/external/server/live-cluster.ts"
+import { PodConnections } from "#harness/external/server/pod-connections.ts"
+import type { Endpoint } from "#harness/external/server/private-server.ts"
 
 export interface Commands {
   /** One for each replaced component, in their order. */

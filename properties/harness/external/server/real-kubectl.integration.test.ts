@@ -7,8 +7,8 @@ import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
 import { listen } from "#impl/http/server.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { kubeconfigOf } from "#properties/harness/external/server/kubeconfig.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { kubeconfigOf } from "#harness/external/server/kubeconfig.ts"
 import { recordingCluster } from "#properties/testing/recording-cluster.ts"
 
 const recorded = readFileSync(packageFile("traces/fixtures/kubectl.txt"), "utf8").split(/^#### kubectl /m).slice(1)

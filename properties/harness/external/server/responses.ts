@@ -1,7 +1,7 @@
 /** Counts the responses that a program has received, and keeps those that refused a request. */
 import { STATUS_CODES } from "node:http"
 import type { Answer } from "#impl/http/backend.ts"
-import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
+import { knownSecrets } from "#harness/secrets/known-secrets.ts"
 import type { Counts } from "#traces/page-data/campaign.ts"
 
 /** A part that the request does not have is "". */

@@ -2,12 +2,12 @@
 import { closeSync, openSync, readSync, renameSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import type { Line } from "#model/events.ts"
-import type { ExternalInput, RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { describeFileError } from "#properties/harness/engine/files/bad-input.ts"
-import { requestLogHeader } from "#properties/harness/engine/mode/request-log.ts"
+import type { ExternalInput, RunInput } from "#harness/generate/run-input.ts"
+import { describeFileError } from "#harness/files/bad-input.ts"
+import { requestLogHeader } from "#harness/saved/request-log.ts"
 import { encodeFooter, encodeHeader, encodeLine, type Header } from "#traces/format.ts"
-import { uncheckedRun } from "#properties/harness/engine/mode/input-trace.ts"
-import { InputStandIns, standInDifference, storableInput } from "#properties/harness/engine/run/input-stand-ins.ts"
+import { uncheckedRun } from "#harness/saved/input-trace.ts"
+import { InputStandIns, standInDifference, storableInput } from "#harness/run/input-stand-ins.ts"
 
 const chunk_bytes = 1 << 20
 const create = (file: string): number => {

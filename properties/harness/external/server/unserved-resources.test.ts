@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
-import { AwaitedResources } from "#properties/harness/engine/check/awaited-resources.ts"
-import { UnservedResources } from "#properties/harness/external/server/unserved-resources.ts"
+import { AwaitedResources } from "#harness/checks/awaited-resources.ts"
+import { UnservedResources } from "#harness/external/server/unserved-resources.ts"
 
 const widgets = { apiVersion: "example.com/v1", group: "example.com", version: "v1", plural: "widgets" }
 const late = { id: "scheduler.binds-promptly", kind: "liveness" }

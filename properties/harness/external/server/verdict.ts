@@ -1,6 +1,6 @@
 /** The result of a served session, as `plimsoll serve --json` prints it. */
-import type { CaseCount } from "#properties/harness/engine/check/cases.ts"
-import type { Broken, Verdict } from "#properties/harness/engine/run.ts"
+import type { CaseCount } from "#harness/checks/cases.ts"
+import type { Broken, Verdict } from "#harness/run.ts"
 
 /** What the properties of a replaced component say about the external process. */
 export interface ReplacedReport {

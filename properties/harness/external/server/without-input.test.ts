@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { withExternalProcesses } from "#properties/harness/external/server/without-input.ts"
+import { withExternalProcesses } from "#harness/external/server/without-input.ts"
 import { smallRun } from "#properties/testing/small-run.ts"
 
 it("a trigger moves to the relay, unless its run already had the external process", () => {

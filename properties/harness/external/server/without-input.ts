@@ -15,13 +15,13 @@ import {
 } from "#model/events/replaceable.ts"
 import type { Step } from "#model/events/steps.ts"
 import { builtInResources } from "#model/kinds/catalogue.ts"
-import type { Director } from "#properties/harness/engine/generators/directed/director.ts"
-import { validFaults } from "#properties/harness/engine/generators/fault-constraints.ts"
-import type { RunInput, Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { whyNotOfEtcd, withRealEtcd } from "#properties/harness/external/real-etcd/input.ts"
-import { atFixedTime, directedOption } from "#properties/harness/engine/run/directed-steps.ts"
-import { replacedPartsOf, withoutComponent } from "#properties/harness/external/server/without.ts"
-import { isRecordedByRelay } from "#properties/kubelet/external.ts"
+import type { Director } from "#harness/generate/directed/director.ts"
+import { validFaults } from "#harness/generate/fault-constraints.ts"
+import type { RunInput, Topology } from "#harness/generate/run-input.ts"
+import { whyNotOfEtcd, withRealEtcd } from "#harness/external/real-etcd/input.ts"
+import { atFixedTime, directedOption } from "#harness/run/directed-steps.ts"
+import { replacedPartsOf, withoutComponent } from "#harness/external/server/without.ts"
+import { isRecordedByRelay } from "#properties/kubernetes/kubelet/external.ts"
 
 export type ExternalClock = NonNullable<Topology["externalClock"]>
 

@@ -1,9 +1,9 @@
 /** A served cluster in which a client takes the place of a component. */
 import { expect, it, onTestFinished } from "vitest"
-import { judging } from "#properties/harness/engine/mode/checks.ts"
-import { run } from "#properties/harness/engine/run.ts"
-import { sessionInput } from "#properties/harness/serve/session-input.ts"
-import { componentNamed, withoutComponent } from "#properties/harness/external/server/without.ts"
+import { judging } from "#harness/options/checks.ts"
+import { run } from "#harness/run.ts"
+import { sessionInput } from "#harness/modes/serve/session-input.ts"
+import { componentNamed, withoutComponent } from "#harness/external/server/without.ts"
 import { served } from "#properties/testing/served.ts"
 
 const pods = "/api/v1/namespaces/default/pods"

@@ -10,9 +10,9 @@ import {
   replaceableControllers,
   type Replaced
 } from "#model/events/replaceable.ts"
-import { isNameOf } from "#properties/harness/engine/component-aliases.ts"
-import type { RunInput, Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import { isNameOf } from "#harness/component-aliases.ts"
+import type { RunInput, Topology } from "#harness/generate/run-input.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
 
 const shortName = (name: string): string => name.replace(/^kube-|-controller$/g, "")
 

@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises"
 import { expect, it } from "vitest"
-import { VirtualClock } from "#properties/harness/external/virtual-time/clock.ts"
+import { VirtualClock } from "#harness/external/virtual-time/clock.ts"
 
 it.each([0, 20])("finishes what work on the host has set off before it returns, after %i ms", async (host_ms) => {
   const order = []

@@ -3,7 +3,7 @@
  * Node nor a process has work left. So the host's speed decides nothing.
  */
 import { setTimeout as sleep } from "node:timers/promises"
-import type { Clock } from "#properties/harness/external/server/clock.ts"
+import type { Clock } from "#harness/external/server/clock.ts"
 
 /** A process that runs only in its turns. */
 export interface Member {

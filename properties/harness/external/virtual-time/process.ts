@@ -1,9 +1,9 @@
 /** The simulator's side of a process on virtual time: gives it turns, and reports its output and its exit. */
 import type { Duplex } from "node:stream"
-import { busyPlaceIn, hostWaitIn, purposeOf, type TimerPurpose } from "#properties/harness/external/go/stacks.ts"
-import { type Child, describeExit, type ExitStatus } from "#properties/harness/engine/processes/child.ts"
-import type { Member, VirtualClock } from "#properties/harness/external/virtual-time/clock.ts"
-import type { LogFile } from "#properties/harness/external/virtual-time/log-file.ts"
+import { busyPlaceIn, hostWaitIn, purposeOf, type TimerPurpose } from "#harness/external/go/stacks.ts"
+import { type Child, describeExit, type ExitStatus } from "#harness/processes/child.ts"
+import type { Member, VirtualClock } from "#harness/external/virtual-time/clock.ts"
+import type { LogFile } from "#harness/external/virtual-time/log-file.ts"
 import {
   decodeResponse,
   decodeTimer,
@@ -13,9 +13,9 @@ import {
   monotonicStart_ms,
   noBytes,
   type Response
-} from "#properties/harness/external/virtual-time/protocol.ts"
-import { type Network, Sockets } from "#properties/harness/external/virtual-time/sockets.ts"
-import { Stalled, type StallKind, watchTurns } from "#properties/harness/external/virtual-time/stall.ts"
+} from "#harness/external/virtual-time/protocol.ts"
+import { type Network, Sockets } from "#harness/external/virtual-time/sockets.ts"
+import { Stalled, type StallKind, watchTurns } from "#harness/external/virtual-time/stall.ts"
 
 /** A monotonic clock that may run at another rate than the virtual one. */
 export interface Timebase {

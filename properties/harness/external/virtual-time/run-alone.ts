@@ -1,9 +1,9 @@
 /** Runs a program on virtual time without a cluster. */
 import { Effect } from "effect"
 import type { Backend } from "#impl/http/backend.ts"
-import type { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { type Launch, openSimulation } from "#properties/harness/external/virtual-time/simulation.ts"
-import type { Network } from "#properties/harness/external/virtual-time/sockets.ts"
+import type { BadInput } from "#harness/files/bad-input.ts"
+import { type Launch, openSimulation } from "#harness/external/virtual-time/simulation.ts"
+import type { Network } from "#harness/external/virtual-time/sockets.ts"
 
 export interface AloneOptions extends Pick<Launch, "command" | "keepsAllOutput" | "variables"> {
   readonly seed: number

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { withoutProxies } from "#properties/harness/external/virtual-time/simulation.ts"
+import { withoutProxies } from "#harness/external/virtual-time/simulation.ts"
 
 const host = { HTTPS_PROXY: "http://proxy.test", http_proxy: "http://proxy.test", no_proxy: "a.test", HOME: "/home" }
 const environmentWith = (own) => ({ ...host, ...withoutProxies(own), ...own })

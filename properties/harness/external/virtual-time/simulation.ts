@@ -8,20 +8,16 @@ import type { Backend } from "#impl/http/backend.ts"
 import { MemoryServer } from "#impl/http/memory-server.ts"
 import type { SimulatedHost } from "#impl/http/simulated-host.ts"
 import { epoch_ms } from "#model/limits.ts"
-import { childProcess } from "#properties/harness/engine/processes/child.ts"
-import { temporaryFile } from "#properties/harness/engine/processes/temporary-directory.ts"
-import type { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { kubeconfigOf } from "#properties/harness/external/server/kubeconfig.ts"
-import { VirtualClock } from "#properties/harness/external/virtual-time/clock.ts"
-import { LogFile } from "#properties/harness/external/virtual-time/log-file.ts"
-import {
-  type PendingTimer,
-  type ProcessOptions,
-  VirtualProcess
-} from "#properties/harness/external/virtual-time/process.ts"
-import { withPrivateHome } from "#properties/harness/external/private-home.ts"
-import { privateNetwork } from "#properties/harness/external/private-network.ts"
-import type { Network } from "#properties/harness/external/virtual-time/sockets.ts"
+import { childProcess } from "#harness/processes/child.ts"
+import { temporaryFile } from "#harness/processes/temporary-directory.ts"
+import type { BadInput } from "#harness/files/bad-input.ts"
+import { kubeconfigOf } from "#harness/external/server/kubeconfig.ts"
+import { VirtualClock } from "#harness/external/virtual-time/clock.ts"
+import { LogFile } from "#harness/external/virtual-time/log-file.ts"
+import { type PendingTimer, type ProcessOptions, VirtualProcess } from "#harness/external/virtual-time/process.ts"
+import { withPrivateHome } from "#harness/external/private-home.ts"
+import { privateNetwork } from "#harness/external/private-network.ts"
+import type { Network } from "#harness/external/virtual-time/sockets.ts"
 
 export interface SimulationOptions {
   readonly seed: number

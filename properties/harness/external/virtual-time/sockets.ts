@@ -1,12 +1,6 @@
 /** The TCP connections and listeners of one process, as streams whose bytes travel in its turns. */
 import { Duplex } from "node:stream"
-import {
-  encodeEnds,
-  type Ends,
-  type Frame,
-  kinds,
-  noBytes
-} from "#properties/harness/external/virtual-time/protocol.ts"
+import { encodeEnds, type Ends, type Frame, kinds, noBytes } from "#harness/external/virtual-time/protocol.ts"
 
 export interface Server {
   readonly accept: (connection: Duplex) => void

@@ -1,9 +1,9 @@
 /** The shell command that deploys the user's files, charts and kustomizations. */
-import { inputPath } from "#properties/harness/manifests/render.ts"
-import { type ChartOptions, defaultRelease, isChart } from "#properties/harness/manifests/render/helm.ts"
-import { kustomizationIn } from "#properties/harness/manifests/render/kustomize.ts"
-import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
-import { shellWord } from "#properties/harness/engine/shell-word.ts"
+import { inputPath } from "#harness/manifests/render.ts"
+import { type ChartOptions, defaultRelease, isChart } from "#harness/manifests/render/helm.ts"
+import { kustomizationIn } from "#harness/manifests/render/kustomize.ts"
+import { knownSecrets } from "#harness/secrets/known-secrets.ts"
+import { shellWord } from "#harness/shell-word.ts"
 
 /** `named` gives the name under which a path is shown. */
 export const applyCommand = (

@@ -3,13 +3,13 @@
  * Deviates: A custom object that runs pods, such as a Rollout, becomes a Deployment, without its steps and analyses.
  * One that scales a workload, such as a ScaledObject, only raises its replicas to the minimum, and to at least 1.
  */
-import { orderAnnotationsOf } from "#properties/harness/engine/objects/tools.ts"
-import { numberAt, templateOf } from "#properties/harness/manifests/application/objects.ts"
-import { type CustomResource, entryFor } from "#properties/harness/manifests/cluster-description/custom-resources.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
+import { orderAnnotationsOf } from "#harness/objects/tools.ts"
+import { numberAt, templateOf } from "#harness/manifests/application/objects.ts"
+import { type CustomResource, entryFor } from "#harness/manifests/cluster-description/custom-resources.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
 
 const withoutAbsent = (fields: object): object =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))

@@ -1,7 +1,7 @@
 /** What the well-known custom objects say about the Secret that they declare: whether it exists, and its keys. */
 import type { ScriptObject } from "#model/events/steps.ts"
-import { templateOf, valuesAt } from "#properties/harness/manifests/application/objects.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
+import { templateOf, valuesAt } from "#harness/manifests/application/objects.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
 
 const textsAt = (object: unknown, path: string): ReadonlyArray<string> =>
   valuesAt(object, path).map(({ value }) => String(value))

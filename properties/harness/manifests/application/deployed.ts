@@ -2,19 +2,13 @@
 import { isDeepStrictEqual } from "node:util"
 import type { Warning } from "#model/events/steps.ts"
 import { classNameOf } from "#model/objects/volume-constants.ts"
-import { templateOf } from "#properties/harness/manifests/application/objects.ts"
-import { nameOf } from "#properties/harness/engine/files/bad-input.ts"
-import {
-  mayBindKey,
-  preexistingKey,
-  releaseOf,
-  withAnnotations,
-  withoutMarks
-} from "#properties/harness/engine/objects/marks.ts"
-import { hookOf, isHook, waveOf } from "#properties/harness/engine/objects/tools.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
-import type { MaySupply } from "#properties/harness/manifests/application/unrendered.ts"
+import { templateOf } from "#harness/manifests/application/objects.ts"
+import { nameOf } from "#harness/files/bad-input.ts"
+import { mayBindKey, preexistingKey, releaseOf, withAnnotations, withoutMarks } from "#harness/objects/marks.ts"
+import { hookOf, isHook, waveOf } from "#harness/objects/tools.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
+import type { MaySupply } from "#harness/manifests/application/unrendered.ts"
 
 type Manifests = ReadonlyArray<Manifest>
 

@@ -3,7 +3,7 @@
  * stand-in must never change a verdict, so a value stays if anything in the run may read it.
  */
 import type { ScriptObject } from "#model/events/steps.ts"
-import { ContentStandIns } from "#properties/harness/engine/secrets/content-stand-ins.ts"
+import { ContentStandIns } from "#harness/secrets/content-stand-ins.ts"
 
 /** A user's expression or property that may reach these values. */
 export const mayReadContents = /\b(?:env|data|binaryData)\b|configmap|\bmake\b|\w\[[a-z]|\.[.*]/i

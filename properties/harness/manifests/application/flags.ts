@@ -1,8 +1,8 @@
 /** Parses the values of `--faults` and `--expect`. */
 import { faultNames } from "#model/events/assumptions.ts"
 import { type RequirementName, requirementNames, type Step } from "#model/events/steps.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { badFaults, parseFaultList } from "#properties/harness/engine/mode/fault-list.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { badFaults, parseFaultList } from "#harness/options/fault-list.ts"
 
 const stepOfFault = {
   "lose-node": "loseNode", "lose-zone": "loseZone", partition: "partition", "kill-containers": "killContainers",

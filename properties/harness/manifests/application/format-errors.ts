@@ -2,8 +2,8 @@
 import type { Warning } from "#model/events/steps.ts"
 import { isDefinition } from "#model/kinds/catalogue.ts"
 import { isRecord } from "#model/objects/record.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
 
 export const formatErrorId = "manifest.format-error"
 

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest"
 import { fieldReferences } from "#model/objects/fields/references.ts"
 import schemas from "#model/objects/schemas.json" with { type: "json" }
-import { drainFlagNotes } from "#properties/harness/manifests/application/drain-flags.ts"
-import { idlePartWarnings } from "#properties/harness/manifests/application/idle-parts.ts"
+import { drainFlagNotes } from "#harness/modes/manifests/drain-flags.ts"
+import { idlePartWarnings } from "#harness/manifests/application/idle-parts.ts"
 
 const object = (apiVersion, kind, name, fields) => ({
   apiVersion,

@@ -5,9 +5,9 @@ import { isEmptySelector, selects } from "#model/objects/label-selector.ts"
 import type { LabelSelector } from "#model/objects/metadata.ts"
 import { labelTexts } from "#properties/framework/expectations/matches.ts"
 import { nearestHint } from "#properties/framework/nearest-name.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
-import { numberAt, templateOf, unlessMalformed, valuesAt } from "#properties/harness/manifests/application/objects.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
+import { numberAt, templateOf, unlessMalformed, valuesAt } from "#harness/manifests/application/objects.ts"
 import {
   isCustomObject,
   isTypoOf,
@@ -17,8 +17,8 @@ import {
   selectedBy,
   unmatchedText,
   workloadsBeside
-} from "#properties/harness/manifests/application/selectors.ts"
-import type { MaySupply } from "#properties/harness/manifests/application/unrendered.ts"
+} from "#harness/manifests/application/selectors.ts"
+import type { MaySupply } from "#harness/manifests/application/unrendered.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 type Found = ReadonlyArray<Omit<Warning, "subject">>

@@ -1,15 +1,9 @@
 /** The loads that `check -f` puts on a workload with an autoscaler. */
 import type { ScriptObject, StepOf } from "#model/events/steps.ts"
 import { amount, canonical } from "#model/objects/quantity.ts"
-import { runLimits } from "#properties/harness/engine/files/run-limits.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import {
-  autoscalerOf,
-  numberAt,
-  targetOf,
-  templateOf,
-  valuesAt
-} from "#properties/harness/manifests/application/objects.ts"
+import { runLimits } from "#harness/files/run-limits.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { autoscalerOf, numberAt, targetOf, templateOf, valuesAt } from "#harness/manifests/application/objects.ts"
 
 /** The autoscaler's maximum. Beyond the limit, the number of busy pods that it scales up to the limit. */
 const loadedPods = (autoscaler: ScriptObject | undefined): number => {

@@ -1,7 +1,7 @@
 /** The other objects without which a workload's pods do not start. */
 import type { ScriptObject } from "#model/events/steps.ts"
-import { templateOf, valuesAt } from "#properties/harness/manifests/application/objects.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
+import { templateOf, valuesAt } from "#harness/manifests/application/objects.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
 
 export interface Need {
   readonly kind: string

@@ -2,9 +2,9 @@
 import type { ScriptObject, Step, Target } from "#model/events/steps.ts"
 import { builtInResourceOf } from "#model/kinds/catalogue.ts"
 import type { GivenPodSpec } from "#model/objects/pod.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { hookOf, isHook } from "#properties/harness/engine/objects/tools.ts"
-import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { hookOf, isHook } from "#harness/objects/tools.ts"
+import type { Topology } from "#harness/generate/run-input.ts"
 
 export interface PodTemplate {
   readonly metadata?: {

@@ -1,7 +1,7 @@
 /** Finds the workloads whose real programs may write an object, by the roles that the manifests give them. */
 import type { ScriptObject } from "#model/events/steps.ts"
-import { templateOf, valuesAt } from "#properties/harness/manifests/application/objects.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
+import { templateOf, valuesAt } from "#harness/manifests/application/objects.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 

@@ -3,7 +3,7 @@
  * such a workload may work only because its new pod happened to get the old pod's node.
  */
 import type { ScriptObject, Step, Warning } from "#model/events/steps.ts"
-import type { Trial } from "#properties/harness/manifests/application/plan.ts"
+import type { Trial } from "#harness/manifests/application/plan.ts"
 import {
   numberAt,
   resourceOf,
@@ -11,13 +11,13 @@ import {
   targetOf,
   templateOf,
   valuesAt
-} from "#properties/harness/manifests/application/objects.ts"
-import type { Requirements } from "#properties/harness/manifests/application/flags.ts"
-import type { Outcome, Placed } from "#properties/harness/manifests/application/trial.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
-import type { Application } from "#properties/harness/manifests/application/prepare.ts"
-import { hookOf, recreation, waveOf } from "#properties/harness/engine/objects/tools.ts"
+} from "#harness/manifests/application/objects.ts"
+import type { Requirements } from "#harness/manifests/application/flags.ts"
+import type { Outcome, Placed } from "#harness/manifests/application/trial.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
+import type { Application } from "#harness/manifests/application/prepare.ts"
+import { hookOf, recreation, waveOf } from "#harness/objects/tools.ts"
 
 export const isUpdatedOnDelete = (workload: ScriptObject): boolean =>
   fieldOf(workload, "spec.updateStrategy.type") === "OnDelete"

@@ -1,10 +1,10 @@
 /** What a campaign of `check -f` is given, and what its stages pass to each other. */
 import type { Accepted, RequirementName, ScriptObject, Step, Warning } from "#model/events/steps.ts"
-import type { Condition, FaultBudget, Requirements } from "#properties/harness/manifests/application/flags.ts"
-import type { Application } from "#properties/harness/manifests/application/prepare.ts"
-import type { Outcome, Violation } from "#properties/harness/manifests/application/trial.ts"
-import type { SweepTotals } from "#properties/harness/engine/campaign/mode/sweep-totals.ts"
-import type { CaseCounts } from "#properties/harness/engine/check/cases.ts"
+import type { Condition, FaultBudget, Requirements } from "#harness/manifests/application/flags.ts"
+import type { Application } from "#harness/manifests/application/prepare.ts"
+import type { Outcome, Violation } from "#harness/manifests/application/trial.ts"
+import type { SweepTotals } from "#harness/report/sweep-totals.ts"
+import type { CaseCounts } from "#harness/checks/cases.ts"
 import type { HelmCommand } from "#model/events/helm.ts"
 import type { Header } from "#traces/format.ts"
 

@@ -4,57 +4,43 @@ import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import { isDefinition, isSimulated, locate, type Located } from "#model/kinds/catalogue.ts"
 import { notSimulated } from "#model/objects/not-simulated.ts"
 import { ProgramSettings, validateProgramAnnotations } from "#model/objects/programs/settings.ts"
-import { rivalAutoscalers, withCustomWorkloads } from "#properties/harness/manifests/application/custom-workloads.ts"
-import {
-  withAssumedBindings,
-  withoutDuplicates,
-  withPreexisting
-} from "#properties/harness/manifests/application/deployed.ts"
-import {
-  addedKindOf,
-  checkKindIn,
-  checkUnknownKind,
-  kindCounts
-} from "#properties/harness/manifests/application/kinds.ts"
-import { templateOf, unlessMalformed } from "#properties/harness/manifests/application/objects.ts"
-import { programWarnings, referenceWarnings } from "#properties/harness/manifests/application/references.ts"
-import { foreignBackends, gatewayDefinitions } from "#properties/harness/manifests/application/routing.ts"
-import { type Labels, outsideSourceOf, selectedBy } from "#properties/harness/manifests/application/selectors.ts"
-import { annotatedWaivers, type Waiver, waiverPrefix } from "#properties/harness/manifests/application/read-waivers.ts"
-import { nodeCountWarning, requestWarnings } from "#properties/harness/manifests/application/size-warnings.ts"
-import { certManagerDefinitions } from "#properties/harness/manifests/application/stand-in-definitions.ts"
-import { suppliedFor } from "#properties/harness/manifests/application/supplied.ts"
-import { plural } from "#properties/harness/engine/counts.ts"
-import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { clusterFor, withNodes } from "#properties/harness/manifests/cluster-description.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import type { ClusterDescription } from "#properties/harness/manifests/cluster-description/schema.ts"
-import { withSimulatedDriver } from "#properties/harness/manifests/cluster-description/storage.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { describesNode, type Manifest } from "#properties/harness/manifests/render/manifest.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import { releaseKey, settingsKey, settingsOf } from "#properties/harness/engine/objects/marks.ts"
-import { isDeployed } from "#properties/harness/engine/objects/tools.ts"
-import { checkPods } from "#properties/harness/engine/objects/pod-limit.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
+import { rivalAutoscalers, withCustomWorkloads } from "#harness/manifests/application/custom-workloads.ts"
+import { withAssumedBindings, withoutDuplicates, withPreexisting } from "#harness/manifests/application/deployed.ts"
+import { addedKindOf, checkKindIn, checkUnknownKind, kindCounts } from "#harness/manifests/application/kinds.ts"
+import { templateOf, unlessMalformed } from "#harness/manifests/application/objects.ts"
+import { programWarnings, referenceWarnings } from "#harness/manifests/application/references.ts"
+import { foreignBackends, gatewayDefinitions } from "#harness/manifests/application/routing.ts"
+import { type Labels, outsideSourceOf, selectedBy } from "#harness/manifests/application/selectors.ts"
+import { annotatedWaivers, type Waiver, waiverPrefix } from "#harness/manifests/application/read-waivers.ts"
+import { nodeCountWarning, requestWarnings } from "#harness/manifests/application/size-warnings.ts"
+import { certManagerDefinitions } from "#harness/manifests/application/stand-in-definitions.ts"
+import { suppliedFor } from "#harness/manifests/application/supplied.ts"
+import { plural } from "#harness/counts.ts"
+import type { Topology } from "#harness/generate/run-input.ts"
+import { clusterFor, withNodes } from "#harness/manifests/cluster-description.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import type { ClusterDescription } from "#harness/manifests/cluster-description/schema.ts"
+import { withSimulatedDriver } from "#harness/manifests/cluster-description/storage.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { describesNode, type Manifest } from "#harness/manifests/render/manifest.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import { releaseKey, settingsKey, settingsOf } from "#harness/objects/marks.ts"
+import { isDeployed } from "#harness/objects/tools.ts"
+import { checkPods } from "#harness/objects/pod-limit.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
 import type { HelmRelease } from "#model/events/helm.ts"
-import { formatWarnings } from "#properties/harness/manifests/application/format-errors.ts"
+import { formatWarnings } from "#harness/manifests/application/format-errors.ts"
 import {
   isUnrenderedMarker,
   type MaySupply,
   scalesSupplied,
   suppliedWebhookServices,
   unrenderedSupply
-} from "#properties/harness/manifests/application/unrendered.ts"
-import { namespaceFor } from "#properties/harness/manifests/fields/device-claims.ts"
-import {
-  type FieldUse,
-  fieldUsesIn,
-  taintRuleUses,
-  unknownDeviceUses
-} from "#properties/harness/manifests/fields/uses.ts"
-import { earlyPatchUses } from "#properties/harness/manifests/kubernetes-release.ts"
-import { idlePartWarnings } from "#properties/harness/manifests/application/idle-parts.ts"
+} from "#harness/manifests/application/unrendered.ts"
+import { namespaceFor } from "#harness/manifests/fields/device-claims.ts"
+import { type FieldUse, fieldUsesIn, taintRuleUses, unknownDeviceUses } from "#harness/manifests/fields/uses.ts"
+import { earlyPatchUses } from "#harness/manifests/kubernetes-release.ts"
+import { idlePartWarnings } from "#harness/manifests/application/idle-parts.ts"
 
 type Objects = ReadonlyArray<ManifestObject>
 

@@ -4,16 +4,16 @@
  */
 import * as fc from "fast-check"
 import type { RequirementName, ScriptObject, Step } from "#model/events/steps.ts"
-import { loadOf } from "#properties/harness/manifests/application/loads.ts"
-import { type FaultBudget, type FaultClass, faultClassOf } from "#properties/harness/manifests/application/flags.ts"
+import { loadOf } from "#harness/manifests/application/loads.ts"
+import { type FaultBudget, type FaultClass, faultClassOf } from "#harness/manifests/application/flags.ts"
 import {
   autoscalerOf, numberAt, rollable, targetOf, templateOf, triggerable
-} from "#properties/harness/manifests/application/objects.ts"
-import type { Application } from "#properties/harness/manifests/application/prepare.ts"
-import { replicaRange } from "#properties/harness/manifests/application/replica-range.ts"
-import { logUniform } from "#properties/harness/engine/generators/numbers.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
+} from "#harness/manifests/application/objects.ts"
+import type { Application } from "#harness/manifests/application/prepare.ts"
+import { replicaRange } from "#harness/manifests/application/replica-range.ts"
+import { logUniform } from "#harness/generate/numbers.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { drawValues } from "#harness/generate/draw-values.ts"
 
 type Weighted = { readonly weight: number; readonly arbitrary: fc.Arbitrary<Step> }
 

@@ -5,10 +5,10 @@
 import type { Script } from "#model/events/steps.ts"
 import { identified, type Property } from "#properties/framework/property.ts"
 import { needsOf } from "#properties/framework/required-events.ts"
-import { isBuiltIn } from "#properties/harness/engine/check/built-in.ts"
-import { codeOf } from "#properties/harness/engine/check/users/unwritten.ts"
-import type { RunInput, Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
+import { isBuiltIn } from "#harness/checks/built-in.ts"
+import { codeOf } from "#harness/checks/users/unwritten.ts"
+import type { RunInput, Topology } from "#harness/generate/run-input.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
 
 /** By kind. */
 const writtenOnRequest: ReadonlyMap<string, string> = new Map([

@@ -1,6 +1,6 @@
 /** Reads the waivers that an object's annotations declare. */
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
 
 /** Accepts the violations of a property, or the warnings with an id, for one object. */
 export interface Waiver {

@@ -2,18 +2,18 @@
 import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import type { selects } from "#model/objects/label-selector.ts"
 import { imageSettings, type ProgramRules } from "#model/objects/programs/settings.ts"
-import { templateOf, unlessMalformed, valuesAt } from "#properties/harness/manifests/application/objects.ts"
+import { templateOf, unlessMalformed, valuesAt } from "#harness/manifests/application/objects.ts"
 import {
   isCustomObject,
   type Labels,
   outsideSourceOf,
   selectedBy,
   unmatchedText
-} from "#properties/harness/manifests/application/selectors.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
+} from "#harness/manifests/application/selectors.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
 import { nearestHint } from "#properties/framework/nearest-name.ts"
-import type { MaySupply } from "#properties/harness/manifests/application/unrendered.ts"
+import type { MaySupply } from "#harness/manifests/application/unrendered.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 type Check = (object: ScriptObject, all: Objects) => ReadonlyArray<Omit<Warning, "subject">>

@@ -7,14 +7,9 @@ import { annotatedSettings, imageSettings } from "#model/objects/programs/settin
 import { quantity } from "#model/objects/quantity.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { classNameOf } from "#model/objects/volume-constants.ts"
-import {
-  numberAt,
-  type PodTemplate,
-  resourceOf,
-  templateOf
-} from "#properties/harness/manifests/application/objects.ts"
-import type { Application } from "#properties/harness/manifests/application/prepare.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
+import { numberAt, type PodTemplate, resourceOf, templateOf } from "#harness/manifests/application/objects.ts"
+import type { Application } from "#harness/manifests/application/prepare.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 type Labels = Readonly<Record<string, string>>

@@ -1,12 +1,12 @@
 /** What the cluster must supply, and what it must assume, for the routes among the manifests. */
 import { builtInResourceOf } from "#model/kinds/catalogue.ts"
 import { backendsOfRoute, gatewayGroup } from "#properties/application/requests/routes.ts"
-import { unlessMalformed } from "#properties/harness/manifests/application/objects.ts"
-import { operatedIn } from "#properties/harness/manifests/application/selectors.ts"
-import { standInDefinition } from "#properties/harness/manifests/application/stand-in-definitions.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import type { MaySupply } from "#properties/harness/manifests/application/unrendered.ts"
+import { unlessMalformed } from "#harness/manifests/application/objects.ts"
+import { operatedIn } from "#harness/manifests/application/selectors.ts"
+import { standInDefinition } from "#harness/manifests/application/stand-in-definitions.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import type { MaySupply } from "#harness/manifests/application/unrendered.ts"
 
 const routingKinds = ["Gateway", "HTTPRoute", "ReferenceGrant"]
 

@@ -4,15 +4,15 @@ import type { ProgramRules } from "#model/objects/programs/settings.ts"
 import { replacement_ms } from "#properties/application/timing.ts"
 import {
   autoscalerOf, numberAt, restoredIn, templateOf, unlessMalformed
-} from "#properties/harness/manifests/application/objects.ts"
-import type { Application } from "#properties/harness/manifests/application/prepare.ts"
-import { withReadResources } from "#properties/harness/manifests/application/read-resources.ts"
-import type { Choice } from "#properties/harness/engine/check/selection.ts"
-import { runLimits } from "#properties/harness/engine/files/run-limits.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { durationOf } from "#properties/harness/engine/run/script/faults.ts"
-import { isStricter, undecidableBy } from "#properties/harness/manifests/fields/uses.ts"
+} from "#harness/manifests/application/objects.ts"
+import type { Application } from "#harness/manifests/application/prepare.ts"
+import { withReadResources } from "#harness/manifests/application/read-resources.ts"
+import type { Choice } from "#harness/checks/selection.ts"
+import { runLimits } from "#harness/files/run-limits.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { durationOf } from "#harness/run/script/faults.ts"
+import { isStricter, undecidableBy } from "#harness/manifests/fields/uses.ts"
 
 const minute_ms = 60_000
 /** Longer than the eviction from a lost node (6 min) and a forced detach (6 min) or an image's backoff (5 min). */

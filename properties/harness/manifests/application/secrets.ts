@@ -1,15 +1,15 @@
 /** Gives the Secrets of an application stand-ins before it runs, so that no file of the run holds their values. */
 import type { Script, ScriptObject, Step } from "#model/events/steps.ts"
-import type { Prepared } from "#properties/harness/manifests/application/prepare.ts"
-import { noteContents } from "#properties/harness/engine/report/page-contents.ts"
-import { readText } from "#properties/harness/engine/files/text.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
-import { KnownSecrets, knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
-import { StandIns } from "#properties/harness/engine/secrets/stand-ins.ts"
-import { isSecretObject, mapSecrets, valuesWrittenId } from "#properties/harness/engine/secrets/values.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
-import { ExportedContents, mayReadContents } from "#properties/harness/manifests/application/exported-contents.ts"
-import { withoutQuotedValues } from "#properties/harness/engine/secrets/quoted-values.ts"
+import type { Prepared } from "#harness/manifests/application/prepare.ts"
+import { noteContents } from "#harness/report/page-contents.ts"
+import { readText } from "#harness/files/text.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
+import { KnownSecrets, knownSecrets } from "#harness/secrets/known-secrets.ts"
+import { StandIns } from "#harness/secrets/stand-ins.ts"
+import { isSecretObject, mapSecrets, valuesWrittenId } from "#harness/secrets/values.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
+import { ExportedContents, mayReadContents } from "#harness/manifests/application/exported-contents.ts"
+import { withoutQuotedValues } from "#harness/secrets/quoted-values.ts"
 
 interface Given extends Pick<Prepared, "application" | "warnings">, Partial<Pick<Prepared, "sources">> {
   readonly steps?: ReadonlyArray<Step>

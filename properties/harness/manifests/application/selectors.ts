@@ -3,8 +3,8 @@ import type { ScriptObject } from "#model/events/steps.ts"
 import { locate } from "#model/kinds/catalogue.ts"
 import { selects } from "#model/objects/label-selector.ts"
 import { labelTexts } from "#properties/framework/expectations/matches.ts"
-import { templateOf } from "#properties/harness/manifests/application/objects.ts"
-import { workloadsAllowedTo } from "#properties/harness/manifests/application/permissions.ts"
+import { templateOf } from "#harness/manifests/application/objects.ts"
+import { workloadsAllowedTo } from "#harness/manifests/application/permissions.ts"
 import { nameDistance, nearestHint } from "#properties/framework/nearest-name.ts"
 
 export type Labels = Readonly<Record<string, string>>

@@ -1,10 +1,10 @@
 /** Warns where the cluster grew for a workload, because a real one may be too small for it. */
 import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import { canonical, quantity } from "#model/objects/quantity.ts"
-import { templateOf, valuesAt } from "#properties/harness/manifests/application/objects.ts"
-import type { Exclusive } from "#properties/harness/manifests/cluster-description/node-count.ts"
-import type { ClusterDescription } from "#properties/harness/manifests/cluster-description/schema.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
+import { templateOf, valuesAt } from "#harness/manifests/application/objects.ts"
+import type { Exclusive } from "#harness/manifests/cluster-description/node-count.ts"
+import type { ClusterDescription } from "#harness/manifests/cluster-description/schema.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
 
 /** ASSUMED: a larger request of one pod or container is more often a wrong unit than meant. */
 const usual_max = { cpu: "32", memory: "100Gi", "ephemeral-storage": "500Gi" }

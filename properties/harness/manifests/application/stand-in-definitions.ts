@@ -1,6 +1,6 @@
 /** CustomResourceDefinitions without a schema, for kinds of other projects that the manifests do not define. */
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
 
 export const certManagerGroup = "cert-manager.io"
 

@@ -1,10 +1,10 @@
 /** Decides which absent objects a release that was not rendered may supply. Nothing is reported about those. */
 import type { ScriptObject } from "#model/events/steps.ts"
-import { valuesAt } from "#properties/harness/manifests/application/objects.ts"
-import { operatedIn } from "#properties/harness/manifests/application/selectors.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { unrenderedNamespaces } from "#properties/harness/engine/objects/marks.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
+import { valuesAt } from "#harness/manifests/application/objects.ts"
+import { operatedIn } from "#harness/manifests/application/selectors.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { unrenderedNamespaces } from "#harness/objects/marks.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 

@@ -1,12 +1,12 @@
 /** The runs that deploy the old version and apply the new one. */
 import * as fc from "fast-check"
 import type { Step } from "#model/events/steps.ts"
-import type { FaultBudget } from "#properties/harness/manifests/application/flags.ts"
-import { claimUsersByNode } from "#properties/harness/manifests/application/placement.ts"
-import type { Trial, Upgrade } from "#properties/harness/manifests/application/plan.ts"
-import { faultSteps, withinBudget } from "#properties/harness/manifests/application/random-steps.ts"
-import type { Placed } from "#properties/harness/manifests/application/trial.ts"
-import { logUniform } from "#properties/harness/engine/generators/numbers.ts"
+import type { FaultBudget } from "#harness/manifests/application/flags.ts"
+import { claimUsersByNode } from "#harness/manifests/application/placement.ts"
+import type { Trial, Upgrade } from "#harness/manifests/application/plan.ts"
+import { faultSteps, withinBudget } from "#harness/manifests/application/random-steps.ts"
+import type { Placed } from "#harness/manifests/application/trial.ts"
+import { logUniform } from "#harness/generate/numbers.ts"
 
 const settle: Step = { type: "settle" }
 const rollback: Step = { type: "apply", prune: true }

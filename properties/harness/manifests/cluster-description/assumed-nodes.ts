@@ -4,10 +4,10 @@ import { platformLabels } from "#model/limits/kubelet.ts"
 import { matchesTerm } from "#model/objects/node-selector.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { podSpecPath } from "#properties/application/diagnosis/templates.ts"
-import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { type Demand, podSpecOf } from "#properties/harness/engine/objects/demand.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
-import type { ClusterDescription } from "#properties/harness/manifests/cluster-description/schema.ts"
+import type { Topology } from "#harness/generate/run-input.ts"
+import { type Demand, podSpecOf } from "#harness/objects/demand.ts"
+import { subjectOf } from "#harness/run/script/awaiting.ts"
+import type { ClusterDescription } from "#harness/manifests/cluster-description/schema.ts"
 
 type Workers = Topology["workers"]
 type Labels = Readonly<Record<string, string>>

@@ -1,7 +1,7 @@
 /** Turns the devices of a cluster description into those of its machines, and into their DeviceClasses. */
 import type { MachineDevice } from "#model/events/node-template.ts"
-import type { ClusterDescription, DeviceGroup } from "#properties/harness/manifests/cluster-description/schema.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
+import type { ClusterDescription, DeviceGroup } from "#harness/manifests/cluster-description/schema.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
 
 type Value = NonNullable<DeviceGroup["attributes"]>[string]
 

@@ -1,7 +1,7 @@
 /** The number of nodes that workloads need because their pods cannot share one. The manifests are not yet validated. */
 import { selects } from "#model/objects/label-selector.ts"
 import type { PodSpec } from "#model/objects/pod.ts"
-import { type Demand, fieldOf, podSpecOf, zonesFor } from "#properties/harness/engine/objects/demand.ts"
+import { type Demand, fieldOf, podSpecOf, zonesFor } from "#harness/objects/demand.ts"
 
 const specOf = ({ object }: Demand): PodSpec => podSpecOf(object) as PodSpec
 

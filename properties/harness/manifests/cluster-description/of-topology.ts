@@ -1,5 +1,5 @@
 /** Describes the cluster of a run, so that a scenario or a session can have the same one. */
-import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
+import type { Topology } from "#harness/generate/run-input.ts"
 
 /** Deviates: The nodes do not autoscale, and have no devices. */
 export const descriptionOf = ({ etcds, kubernetes, programs = [], workers }: Topology): object => ({

@@ -6,7 +6,7 @@ import { parseSemver } from "#model/objects/cel/semvers.ts"
 import { dnsSubdomain, labelValue, qualifiedName } from "#model/objects/names.ts"
 import { ProgramRule } from "#model/objects/programs/settings.ts"
 import { canonical, quantity } from "#model/objects/quantity.ts"
-import { CustomResource } from "#properties/harness/manifests/cluster-description/custom-resources.ts"
+import { CustomResource } from "#harness/manifests/cluster-description/custom-resources.ts"
 import { releaseOf } from "#model/kinds/releases.ts"
 
 const valid = (expected: string, complain: (text: string) => ReadonlyArray<string>) =>

@@ -1,7 +1,7 @@
 /** Makes the CSIStorageCapacities of some manifests apply, although the simulated driver has replaced their driver. */
 import { driver, replacedProvisioner } from "#model/objects/volume-constants.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
 
 type Objects = ReadonlyArray<ManifestObject>
 

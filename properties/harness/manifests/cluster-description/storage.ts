@@ -5,10 +5,10 @@ import type { Warning } from "#model/events/steps.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
 import { classNameOf, driver, inOneZone, noProvisioner, replacedProvisioner } from "#model/objects/volume-constants.ts"
-import { type Demand, fieldOf, podSpecOf } from "#properties/harness/engine/objects/demand.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
-import { capacityObjectsFor } from "#properties/harness/manifests/cluster-description/storage-capacity.ts"
+import { type Demand, fieldOf, podSpecOf } from "#harness/objects/demand.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import { subjectOf } from "#harness/run/script/awaiting.ts"
+import { capacityObjectsFor } from "#harness/manifests/cluster-description/storage-capacity.ts"
 
 const listAt = (value: unknown, path: string): ReadonlyArray<unknown> => [fieldOf(value, path) ?? []].flat()
 const classOf = (claim: unknown): unknown => classNameOf(Object(claim))

@@ -6,7 +6,7 @@ import { gapsIn } from "#model/objects/fields/gaps.ts"
 import { podSpecPath } from "#properties/application/diagnosis/templates.ts"
 import type { ApplicationState } from "#properties/application/state.ts"
 import { isChange } from "#properties/framework/history.ts"
-import { type FieldUse, fieldUsesIn } from "#properties/harness/manifests/fields/uses.ts"
+import { type FieldUse, fieldUsesIn } from "#harness/manifests/fields/uses.ts"
 import { refOf, refText } from "#properties/framework/object-ref.ts"
 
 export class CommittedFields {

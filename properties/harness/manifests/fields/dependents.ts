@@ -6,11 +6,11 @@ import { referencesOf } from "#model/objects/pod/references.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
 import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
 import { classNameOf } from "#model/objects/volume-constants.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { templateOf, unlessMalformed } from "#properties/harness/manifests/application/objects.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import { hasPublishedCapacity } from "#properties/harness/manifests/cluster-description/storage-capacity.ts"
-import { deviceClaimsIn } from "#properties/harness/manifests/fields/device-claims.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { templateOf, unlessMalformed } from "#harness/manifests/application/objects.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import { hasPublishedCapacity } from "#harness/manifests/cluster-description/storage-capacity.ts"
+import { deviceClaimsIn } from "#harness/manifests/fields/device-claims.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 

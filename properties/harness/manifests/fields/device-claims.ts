@@ -2,7 +2,7 @@
 import type { ScriptObject } from "#model/events/steps.ts"
 import type { ResourceClaim } from "#model/objects/devices.ts"
 import { adminAccessCauses, adminAccessLabel } from "#model/objects/devices/claims.ts"
-import { templateOf, unlessMalformed } from "#properties/harness/manifests/application/objects.ts"
+import { templateOf, unlessMalformed } from "#harness/manifests/application/objects.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 

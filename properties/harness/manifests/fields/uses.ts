@@ -1,16 +1,16 @@
 /** Finds the fields of an application that are not modelled, and the objects whose claims they can decide. */
 import { podSpecPath } from "#properties/application/diagnosis/templates.ts"
-import type { SourceLine } from "#properties/harness/engine/report/report.ts"
+import type { SourceLine } from "#harness/report/report.ts"
 import type { Accepted, ScriptObject } from "#model/events/steps.ts"
 import { decidesPods, type FoundGap, gapsIn } from "#model/objects/fields/gaps.ts"
 import type { Step } from "#model/objects/fields/row.ts"
 import { unsupportedMode } from "#model/objects/fields/storage.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
-import { autoscalerOf, templateOf, valuesAt } from "#properties/harness/manifests/application/objects.ts"
-import { dependentsOf } from "#properties/harness/manifests/fields/dependents.ts"
-import { deviceClaimsIn } from "#properties/harness/manifests/fields/device-claims.ts"
-import { addedKindOf } from "#properties/harness/manifests/application/kinds.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
+import { autoscalerOf, templateOf, valuesAt } from "#harness/manifests/application/objects.ts"
+import { dependentsOf } from "#harness/manifests/fields/dependents.ts"
+import { deviceClaimsIn } from "#harness/manifests/fields/device-claims.ts"
+import { addedKindOf } from "#harness/manifests/application/kinds.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 

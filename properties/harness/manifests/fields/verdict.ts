@@ -2,10 +2,10 @@
 import type { Accepted } from "#model/events/steps.ts"
 import { decidesPods } from "#model/objects/fields/gaps.ts"
 import type { Property } from "#properties/framework/property.ts"
-import { gapText, notModelledId } from "#properties/harness/engine/check/unmodelled-fields.ts"
-import { type Claim, type Reason, type Report, sourceText } from "#properties/harness/engine/report/report.ts"
-import { claimsOfStep, type FieldUse, isStricter } from "#properties/harness/manifests/fields/uses.ts"
-import { sourceOf, type Sources } from "#properties/harness/manifests/sources.ts"
+import { gapText, notModelledId } from "#harness/checks/unmodelled-fields.ts"
+import { type Claim, type Reason, type Report, sourceText } from "#harness/report/report.ts"
+import { claimsOfStep, type FieldUse, isStricter } from "#harness/manifests/fields/uses.ts"
+import { sourceOf, type Sources } from "#harness/manifests/sources.ts"
 
 export interface FieldInput extends Sources {
   readonly uses: ReadonlyArray<FieldUse>

@@ -1,13 +1,13 @@
 /** Generates the Applications of an ApplicationSet. Source: Argo CD, applicationset/controllers/template/. */
 import { mergePatch } from "#impl/api-server/merge-patch.ts"
 import { isRecord } from "#model/objects/record.ts"
-import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import { kindOfGenerator, setsOf } from "#properties/harness/manifests/gitops/argo-generators.ts"
-import { filled, type ParameterSet } from "#properties/harness/manifests/gitops/argo-templates.ts"
-import { type Declared, listAt, merged, textAt } from "#properties/harness/manifests/gitops/release.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
+import { parseDocuments } from "#harness/files/documents.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import { kindOfGenerator, setsOf } from "#harness/manifests/gitops/argo-generators.ts"
+import { filled, type ParameterSet } from "#harness/manifests/gitops/argo-templates.ts"
+import { type Declared, listAt, merged, textAt } from "#harness/manifests/gitops/release.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
 
 /** An empty field of a generator's template does not replace that of the ApplicationSet. */
 const withoutEmpty = (value: object): object => {

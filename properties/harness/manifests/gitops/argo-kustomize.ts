@@ -1,10 +1,10 @@
 /** Edits a kustomization as Argo CD does, with `kustomize edit`. Source: util/kustomize/kustomize.go, Build. */
 import { existsSync } from "node:fs"
 import { join } from "node:path"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { listAt, textAt } from "#properties/harness/manifests/gitops/release.ts"
-import { type Fields, kustomizationAt } from "#properties/harness/manifests/render/kustomize-needs.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { listAt, textAt } from "#harness/manifests/gitops/release.ts"
+import { type Fields, kustomizationAt } from "#harness/manifests/render/kustomize-needs.ts"
 
 type Expand = (text: unknown) => string
 

@@ -1,18 +1,12 @@
 /** Turns an Application's sync policy into the settings of each of its objects. Source: Argo CD, controller/sync.go. */
 import { isRecord } from "#model/objects/record.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import type { ToolSettings } from "#properties/harness/engine/objects/marks.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
-import { autoscalerOf, templateOf } from "#properties/harness/manifests/application/objects.ts"
-import {
-  type Context,
-  deployedWith,
-  listAt,
-  type Manifests,
-  textAt
-} from "#properties/harness/manifests/gitops/release.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import type { ToolSettings } from "#harness/objects/marks.ts"
+import { subjectOf } from "#harness/run/script/awaiting.ts"
+import { autoscalerOf, templateOf } from "#harness/manifests/application/objects.ts"
+import { type Context, deployedWith, listAt, type Manifests, textAt } from "#harness/manifests/gitops/release.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
 
 export const syncOptionsOf = (application: ManifestObject): ReadonlyArray<string> =>
   listAt(application, "spec.syncPolicy.syncOptions").map(String)

@@ -6,11 +6,11 @@ import { mkdirSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { ownValue } from "#model/objects/own.ts"
 import { isRecord } from "#model/objects/record.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { listAt } from "#properties/harness/manifests/gitops/release.ts"
-import { outputOf, withScratch } from "#properties/harness/manifests/render/renderer.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { parseDocuments } from "#harness/files/documents.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { listAt } from "#harness/manifests/gitops/release.ts"
+import { outputOf, withScratch } from "#harness/manifests/render/renderer.ts"
 
 export type ParameterSet = Readonly<Record<string, unknown>>
 

@@ -1,6 +1,6 @@
 /** The variables that Argo CD expands in a source. Source: reposerver/repository/repository.go, newEnv. */
-import { textAt } from "#properties/harness/manifests/gitops/release.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
+import { textAt } from "#harness/manifests/gitops/release.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
 
 /** The address of the cluster in which Argo CD runs. */
 export const ownServer = "https://kubernetes.default.svc"

@@ -2,24 +2,18 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import { basename, join, posix } from "node:path"
 import { isDefinition } from "#model/kinds/catalogue.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { readText } from "#properties/harness/engine/files/text.ts"
-import { type ToolSettings, withSettings } from "#properties/harness/engine/objects/marks.ts"
-import {
-  type Context,
-  inNamespace,
-  listAt,
-  type Manifests,
-  textAt
-} from "#properties/harness/manifests/gitops/release.ts"
-import { inSource, mappedChart, shownUrl, type Source, unmapped } from "#properties/harness/manifests/gitops/sources.ts"
-import { allowedBy } from "#properties/harness/manifests/render/allowed.ts"
-import { filesInArchive, rewrittenArchive } from "#properties/harness/manifests/render/chart-archive.ts"
-import { copyChart, pullChart, withDependencies } from "#properties/harness/manifests/render/dependencies.ts"
-import { isChart, renderChart } from "#properties/harness/manifests/render/helm.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
-import { withScratch } from "#properties/harness/manifests/render/renderer.ts"
-import { offlineFlags, uncheckedSchemaText } from "#properties/harness/manifests/render/remote-schema.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { readText } from "#harness/files/text.ts"
+import { type ToolSettings, withSettings } from "#harness/objects/marks.ts"
+import { type Context, inNamespace, listAt, type Manifests, textAt } from "#harness/manifests/gitops/release.ts"
+import { inSource, mappedChart, shownUrl, type Source, unmapped } from "#harness/manifests/gitops/sources.ts"
+import { allowedBy } from "#harness/manifests/render/allowed.ts"
+import { filesInArchive, rewrittenArchive } from "#harness/manifests/render/chart-archive.ts"
+import { copyChart, pullChart, withDependencies } from "#harness/manifests/render/dependencies.ts"
+import { isChart, renderChart } from "#harness/manifests/render/helm.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
+import { withScratch } from "#harness/manifests/render/renderer.ts"
+import { offlineFlags, uncheckedSchemaText } from "#harness/manifests/render/remote-schema.ts"
 
 export interface ChartRelease {
   readonly release: string

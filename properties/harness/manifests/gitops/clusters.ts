@@ -1,7 +1,7 @@
 /** Chooses the one cluster whose releases are checked. */
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { templateOf } from "#properties/harness/manifests/application/objects.ts"
-import type { Release } from "#properties/harness/manifests/gitops/release.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { templateOf } from "#harness/manifests/application/objects.ts"
+import type { Release } from "#harness/manifests/gitops/release.ts"
 
 const ownName = "in-cluster"
 

@@ -1,7 +1,7 @@
 /** The temporary folders that hold other revisions and generated artifacts, and the names that reports give them. */
 import { cpSync, mkdtempSync, realpathSync } from "node:fs"
 import { join, resolve, sep } from "node:path"
-import { isBelow } from "#properties/harness/engine/files/paths.ts"
+import { isBelow } from "#harness/files/paths.ts"
 
 export class Copies {
   readonly #scratch: () => string

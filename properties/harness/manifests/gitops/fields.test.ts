@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { fieldsByKind, generatorFields } from "#properties/harness/manifests/gitops/fields.ts"
-import { checkFields, entriesOf, expanded } from "#properties/harness/manifests/gitops/unknown-fields.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { fieldsByKind, generatorFields } from "#harness/manifests/gitops/fields.ts"
+import { checkFields, entriesOf, expanded } from "#harness/manifests/gitops/unknown-fields.ts"
 
 const rows = readFileSync(packageFile("traces/fixtures/gitops/crd-fields.txt"), "utf8")
   .split("\n")

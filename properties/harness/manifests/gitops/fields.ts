@@ -2,7 +2,7 @@
  * The fields and annotations of Flux, Argo CD and helmfile that Plimsoll knows. A release with any other is not
  * rendered, because ignoring it could change what is deployed. fields.test.ts compares the lists with the tools' CRDs.
  */
-import type { ToolName } from "#properties/harness/engine/objects/marks.ts"
+import type { ToolName } from "#harness/objects/marks.ts"
 
 /** Each path is below `spec`. A list stands for its items, and `a.{b,c}` for `a.b` and `a.c`. */
 export interface KnownFields {

@@ -6,12 +6,12 @@ import { createHash } from "node:crypto"
 import { existsSync, readdirSync } from "node:fs"
 import { join } from "node:path"
 import { isRecord } from "#model/objects/record.ts"
-import { readText } from "#properties/harness/engine/files/text.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
-import { type Operation, settingsOf, type ToolSettings } from "#properties/harness/engine/objects/marks.ts"
-import { type ChartRelease, renderLocalChart, renderRemoteChart } from "#properties/harness/manifests/gitops/chart.ts"
+import { readText } from "#harness/files/text.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { parseDocuments } from "#harness/files/documents.ts"
+import { type Operation, settingsOf, type ToolSettings } from "#harness/objects/marks.ts"
+import { type ChartRelease, renderLocalChart, renderRemoteChart } from "#harness/manifests/gitops/chart.ts"
 import {
   dataOf,
   fluxDeclared,
@@ -19,8 +19,8 @@ import {
   localPath,
   namespaceOf,
   withCommonMetadata
-} from "#properties/harness/manifests/gitops/flux-sources.ts"
-import { patched } from "#properties/harness/manifests/gitops/kustomization.ts"
+} from "#harness/manifests/gitops/flux-sources.ts"
+import { patched } from "#harness/manifests/gitops/kustomization.ts"
 import {
   type Context,
   type Declared,
@@ -29,13 +29,13 @@ import {
   type Manifests,
   merged,
   textAt
-} from "#properties/harness/manifests/gitops/release.ts"
-import { inSource } from "#properties/harness/manifests/gitops/sources.ts"
-import { isHook } from "#properties/harness/engine/objects/tools.ts"
-import { isChart } from "#properties/harness/manifests/render/helm.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
-import { withSopsStandIns } from "#properties/harness/manifests/render/sops.ts"
-import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
+} from "#harness/manifests/gitops/release.ts"
+import { inSource } from "#harness/manifests/gitops/sources.ts"
+import { isHook } from "#harness/objects/tools.ts"
+import { isChart } from "#harness/manifests/render/helm.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
+import { withSopsStandIns } from "#harness/manifests/render/sops.ts"
+import { knownSecrets } from "#harness/secrets/known-secrets.ts"
 
 const releaseName_max = 53
 

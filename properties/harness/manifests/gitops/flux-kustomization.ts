@@ -6,12 +6,12 @@ import { existsSync, readdirSync, statSync } from "node:fs"
 import { join, relative } from "node:path"
 import { RE2JS } from "re2js"
 import { isRecord } from "#model/objects/record.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { readDocuments } from "#properties/harness/engine/files/decode.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import type { ToolSettings } from "#properties/harness/engine/objects/marks.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { readDocuments } from "#harness/files/decode.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import type { ToolSettings } from "#harness/objects/marks.ts"
+import { subjectOf } from "#harness/run/script/awaiting.ts"
 import {
   dataOf,
   fluxDeclared,
@@ -19,8 +19,8 @@ import {
   localPath,
   namespaceOf,
   withCommonMetadata
-} from "#properties/harness/manifests/gitops/flux-sources.ts"
-import { built } from "#properties/harness/manifests/gitops/kustomization.ts"
+} from "#harness/manifests/gitops/flux-sources.ts"
+import { built } from "#harness/manifests/gitops/kustomization.ts"
 import {
   type Context,
   type Declared,
@@ -30,11 +30,11 @@ import {
   nameOfDeclaration,
   releaseName,
   textAt
-} from "#properties/harness/manifests/gitops/release.ts"
-import { type Variables, withVariables } from "#properties/harness/manifests/gitops/substitution.ts"
-import { manifestsIfAny } from "#properties/harness/manifests/render/directory.ts"
-import { type Fields, kustomizationAt, kustomizationIn } from "#properties/harness/manifests/render/kustomize-needs.ts"
-import { forApply, type Manifest } from "#properties/harness/manifests/render/manifest.ts"
+} from "#harness/manifests/gitops/release.ts"
+import { type Variables, withVariables } from "#harness/manifests/gitops/substitution.ts"
+import { manifestsIfAny } from "#harness/manifests/render/directory.ts"
+import { type Fields, kustomizationAt, kustomizationIn } from "#harness/manifests/render/kustomize-needs.ts"
+import { forApply, type Manifest } from "#harness/manifests/render/manifest.ts"
 
 const holdsManifests = (path: string): boolean => {
   if (manifestsIfAny(path) !== undefined) return true

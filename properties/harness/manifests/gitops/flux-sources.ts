@@ -2,24 +2,18 @@
 import { existsSync, statSync } from "node:fs"
 import { basename, join, posix } from "node:path"
 import { globSync } from "tinyglobby"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
-import { fieldsByKind } from "#properties/harness/manifests/gitops/fields.ts"
-import {
-  type Context,
-  type Declared,
-  listAt,
-  releaseName,
-  textAt
-} from "#properties/harness/manifests/gitops/release.ts"
-import { globSource, isIgnoredBy } from "#properties/harness/manifests/gitops/source-ignore.ts"
-import { gitRoot } from "#properties/harness/manifests/gitops/git-root.ts"
-import { inSource, mappedPath, type Source, unmapped } from "#properties/harness/manifests/gitops/sources.ts"
-import type { Variables } from "#properties/harness/manifests/gitops/substitution.ts"
-import { checkFields } from "#properties/harness/manifests/gitops/unknown-fields.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import { subjectOf } from "#harness/run/script/awaiting.ts"
+import { fieldsByKind } from "#harness/manifests/gitops/fields.ts"
+import { type Context, type Declared, listAt, releaseName, textAt } from "#harness/manifests/gitops/release.ts"
+import { globSource, isIgnoredBy } from "#harness/manifests/gitops/source-ignore.ts"
+import { gitRoot } from "#harness/manifests/gitops/git-root.ts"
+import { inSource, mappedPath, type Source, unmapped } from "#harness/manifests/gitops/sources.ts"
+import type { Variables } from "#harness/manifests/gitops/substitution.ts"
+import { checkFields } from "#harness/manifests/gitops/unknown-fields.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
 
 export const namespaceOf = ({ object }: Manifest): string => object.metadata.namespace || "default"
 

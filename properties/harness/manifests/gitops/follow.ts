@@ -2,19 +2,15 @@
 import { resolve } from "node:path"
 import { isDeepStrictEqual } from "node:util"
 import { RE2JSSyntaxException } from "re2js"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { settingsOf, type ToolName } from "#properties/harness/engine/objects/marks.ts"
-import { argoApplicationSet } from "#properties/harness/manifests/gitops/argo-application-set.ts"
-import { argoApplication } from "#properties/harness/manifests/gitops/argo-application.ts"
-import { fieldsByKind } from "#properties/harness/manifests/gitops/fields.ts"
-import { fluxHelmRelease } from "#properties/harness/manifests/gitops/flux-helm-release.ts"
-import {
-  fluxInstance,
-  fluxKustomization,
-  resourceSet
-} from "#properties/harness/manifests/gitops/flux-kustomization.ts"
-import { helmfile, helmfileRelease, helmfileVersion } from "#properties/harness/manifests/gitops/helmfile.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { settingsOf, type ToolName } from "#harness/objects/marks.ts"
+import { argoApplicationSet } from "#harness/manifests/gitops/argo-application-set.ts"
+import { argoApplication } from "#harness/manifests/gitops/argo-application.ts"
+import { fieldsByKind } from "#harness/manifests/gitops/fields.ts"
+import { fluxHelmRelease } from "#harness/manifests/gitops/flux-helm-release.ts"
+import { fluxInstance, fluxKustomization, resourceSet } from "#harness/manifests/gitops/flux-kustomization.ts"
+import { helmfile, helmfileRelease, helmfileVersion } from "#harness/manifests/gitops/helmfile.ts"
 import {
   type Context,
   type Declared,
@@ -22,9 +18,9 @@ import {
   type Manifests,
   nameOfDeclaration,
   type Release
-} from "#properties/harness/manifests/gitops/release.ts"
-import { checkFields, checkToolAnnotations } from "#properties/harness/manifests/gitops/unknown-fields.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
+} from "#harness/manifests/gitops/release.ts"
+import { checkFields, checkToolAnnotations } from "#harness/manifests/gitops/unknown-fields.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
 
 interface Reader {
   readonly read: (declaration: Manifest) => Declared

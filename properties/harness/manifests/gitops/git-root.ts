@@ -1,20 +1,13 @@
 /** Finds the local root of a git source, which may be the repository that is being checked. */
 import { existsSync } from "node:fs"
 import { basename, dirname, isAbsolute, relative, resolve, sep } from "node:path"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { git, repositoryOf } from "#properties/harness/engine/files/git-revision.ts"
-import { isBelow } from "#properties/harness/engine/files/paths.ts"
-import type { Context } from "#properties/harness/manifests/gitops/release.ts"
-import { checkoutOf, isOfWorkTree } from "#properties/harness/manifests/gitops/source-revision.ts"
-import {
-  inSource,
-  mappedPath,
-  plainUrl,
-  shownUrl,
-  type Source,
-  unmapped
-} from "#properties/harness/manifests/gitops/sources.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { git, repositoryOf } from "#harness/files/git-revision.ts"
+import { isBelow } from "#harness/files/paths.ts"
+import type { Context } from "#harness/manifests/gitops/release.ts"
+import { checkoutOf, isOfWorkTree } from "#harness/manifests/gitops/source-revision.ts"
+import { inSource, mappedPath, plainUrl, shownUrl, type Source, unmapped } from "#harness/manifests/gitops/sources.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
 
 const shown = (path: string, like: string): string => (isAbsolute(like) ? path : relative(".", path) || ".")
 

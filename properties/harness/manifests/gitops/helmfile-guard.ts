@@ -6,9 +6,9 @@ import { statSync } from "node:fs"
 import { dirname } from "node:path"
 import { globSync } from "tinyglobby"
 import { isRecord } from "#model/objects/record.ts"
-import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
-import { readText } from "#properties/harness/engine/files/text.ts"
-import { listAt, textAt } from "#properties/harness/manifests/gitops/release.ts"
+import { parseDocuments } from "#harness/files/documents.ts"
+import { readText } from "#harness/files/text.ts"
+import { listAt, textAt } from "#harness/manifests/gitops/release.ts"
 
 const commandKeys = ["hooks", "helmBinary", "kustomizeBinary", "dependencies", "transformers"]
 const valueKeys = ["values", "set", "setString", "labels", "commonLabels"]

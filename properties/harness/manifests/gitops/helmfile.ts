@@ -3,11 +3,11 @@ import { spawnSync } from "node:child_process"
 import { existsSync, readdirSync, realpathSync, statSync, writeFileSync } from "node:fs"
 import { devNull } from "node:os"
 import { basename, dirname, join, relative, resolve } from "node:path"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
-import { type ChartRelease, renderLocalChart, renderRemoteChart } from "#properties/harness/manifests/gitops/chart.ts"
-import { commandKey, secretReader } from "#properties/harness/manifests/gitops/helmfile-guard.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { parseDocuments } from "#harness/files/documents.ts"
+import { type ChartRelease, renderLocalChart, renderRemoteChart } from "#harness/manifests/gitops/chart.ts"
+import { commandKey, secretReader } from "#harness/manifests/gitops/helmfile-guard.ts"
 import {
   type Context,
   type Declared,
@@ -18,10 +18,10 @@ import {
   type Manifests,
   releaseName,
   textAt
-} from "#properties/harness/manifests/gitops/release.ts"
-import { isChart } from "#properties/harness/manifests/render/helm.ts"
-import { type Manifest, objectsIn } from "#properties/harness/manifests/render/manifest.ts"
-import { helmVariables, outputOf, withScratch } from "#properties/harness/manifests/render/renderer.ts"
+} from "#harness/manifests/gitops/release.ts"
+import { isChart } from "#harness/manifests/render/helm.ts"
+import { type Manifest, objectsIn } from "#harness/manifests/render/manifest.ts"
+import { helmVariables, outputOf, withScratch } from "#harness/manifests/render/renderer.ts"
 
 /** The apiVersion of the objects that stand for a helmfile and its releases. They are never applied. */
 export const helmfileVersion = "helmfile.plimsoll.invalid/v1"

@@ -1,14 +1,14 @@
 /** Evaluates a Jsonnet file of an Application with the user's jsonnet. Source: Argo CD, makeJsonnetVM. */
 import { readFileSync, realpathSync, statSync } from "node:fs"
 import { dirname, resolve } from "node:path"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { isBelow } from "#properties/harness/engine/files/paths.ts"
-import { readText } from "#properties/harness/engine/files/text.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { type Context, listAt, type Manifests, textAt } from "#properties/harness/manifests/gitops/release.ts"
-import { inSource } from "#properties/harness/manifests/gitops/sources.ts"
-import { objectsIn } from "#properties/harness/manifests/render/manifest.ts"
-import { outputOf } from "#properties/harness/manifests/render/renderer.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { isBelow } from "#harness/files/paths.ts"
+import { readText } from "#harness/files/text.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { type Context, listAt, type Manifests, textAt } from "#harness/manifests/gitops/release.ts"
+import { inSource } from "#harness/manifests/gitops/sources.ts"
+import { objectsIn } from "#harness/manifests/render/manifest.ts"
+import { outputOf } from "#harness/manifests/render/renderer.ts"
 
 export interface JsonnetOptions {
   /** The source's field `directory.jsonnet`. */

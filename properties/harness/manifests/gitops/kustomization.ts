@@ -1,11 +1,11 @@
 /** Builds the kustomizations that Flux and Argo CD edit or generate. */
 import { realpathSync, writeFileSync } from "node:fs"
 import { basename, join, relative } from "node:path"
-import type { Context, Manifests } from "#properties/harness/manifests/gitops/release.ts"
-import { allowedBy } from "#properties/harness/manifests/render/allowed.ts"
-import { type Fields, kustomizationIn, kustomizeNeeds } from "#properties/harness/manifests/render/kustomize-needs.ts"
-import { buildKustomization } from "#properties/harness/manifests/render/kustomize.ts"
-import { withScratch } from "#properties/harness/manifests/render/renderer.ts"
+import type { Context, Manifests } from "#harness/manifests/gitops/release.ts"
+import { allowedBy } from "#harness/manifests/render/allowed.ts"
+import { type Fields, kustomizationIn, kustomizeNeeds } from "#harness/manifests/render/kustomize-needs.ts"
+import { buildKustomization } from "#harness/manifests/render/kustomize.ts"
+import { withScratch } from "#harness/manifests/render/renderer.ts"
 
 /** Builds a directory with these fields in place of its kustomization, and claims all that it reads. */
 export const built = (directory: string, fields: Fields, root: string, context: Context): Manifests => {

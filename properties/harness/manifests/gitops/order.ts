@@ -1,15 +1,10 @@
 /** Gives the objects of releases the annotations by which a run orders them, and marks what was not rendered. */
 import { isDefinition } from "#model/kinds/catalogue.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import { isHook, syncOptionsKey } from "#properties/harness/engine/objects/tools.ts"
-import { syncOptionsOf } from "#properties/harness/manifests/gitops/argo-sync.ts"
-import { helmfileVersion } from "#properties/harness/manifests/gitops/helmfile.ts"
-import {
-  type Manifests,
-  nameOfDeclaration,
-  type Release,
-  textAt
-} from "#properties/harness/manifests/gitops/release.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import { isHook, syncOptionsKey } from "#harness/objects/tools.ts"
+import { syncOptionsOf } from "#harness/manifests/gitops/argo-sync.ts"
+import { helmfileVersion } from "#harness/manifests/gitops/helmfile.ts"
+import { type Manifests, nameOfDeclaration, type Release, textAt } from "#harness/manifests/gitops/release.ts"
 import {
   lateDefinitionKey,
   releaseAnnotation,
@@ -17,7 +12,7 @@ import {
   unrenderedKey,
   withAnnotations,
   wordsOf
-} from "#properties/harness/engine/objects/marks.ts"
+} from "#harness/objects/marks.ts"
 
 type Releases = ReadonlyArray<Release>
 

@@ -1,9 +1,9 @@
 /** Finds the rendered objects that their tool refuses, although kubectl would apply them. */
 import { isDefinition, locate } from "#model/kinds/catalogue.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import { isDeployed, toolOf } from "#properties/harness/engine/objects/tools.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
-import type { Release } from "#properties/harness/manifests/gitops/release.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import { isDeployed, toolOf } from "#harness/objects/tools.ts"
+import { subjectOf } from "#harness/run/script/awaiting.ts"
+import type { Release } from "#harness/manifests/gitops/release.ts"
 
 /** One sentence for each of the checked releases that has such an object. */
 export const refusalsIn = (checked: ReadonlyArray<Release>, all: ReadonlyArray<Release>): ReadonlyArray<string> => {

@@ -1,11 +1,11 @@
 /** A release is what one Kustomization, HelmRelease, Application or entry of a helmfile deploys. */
 import { ownValue } from "#model/objects/own.ts"
 import { isRecord } from "#model/objects/record.ts"
-import { type ToolSettings, withSettings } from "#properties/harness/engine/objects/marks.ts"
-import type { Copies } from "#properties/harness/manifests/gitops/copies.ts"
-import type { Allowed } from "#properties/harness/manifests/render/allowed.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
+import { type ToolSettings, withSettings } from "#harness/objects/marks.ts"
+import type { Copies } from "#harness/manifests/gitops/copies.ts"
+import type { Allowed } from "#harness/manifests/render/allowed.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
 
 export type Manifests = ReadonlyArray<Manifest>
 

@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs"
 import { devNull } from "node:os"
 import { describe, expect, it } from "vitest"
 import { parseAllDocuments, stringify } from "yaml"
-import { substituted } from "#properties/harness/manifests/gitops/substitution.ts"
+import { substituted } from "#harness/manifests/gitops/substitution.ts"
 import { enterFileTree } from "#properties/testing/file-tree.ts"
 import {
   application,

@@ -4,10 +4,10 @@
  */
 import { existsSync } from "node:fs"
 import { dirname, join, relative, resolve, sep } from "node:path"
-import { isBelow } from "#properties/harness/engine/files/paths.ts"
-import { readText } from "#properties/harness/engine/files/text.ts"
-import { listAt, textAt } from "#properties/harness/manifests/gitops/release.ts"
-import { inSource } from "#properties/harness/manifests/gitops/sources.ts"
+import { isBelow } from "#harness/files/paths.ts"
+import { readText } from "#harness/files/text.ts"
+import { listAt, textAt } from "#harness/manifests/gitops/release.ts"
+import { inSource } from "#harness/manifests/gitops/sources.ts"
 
 /** These apply only to a repository without patterns of its own. */
 const defaultPatterns = (

@@ -1,8 +1,8 @@
 /** Decides whether the work tree stands for the revision of a source, and checks out any other revision. */
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { checkOutTree, git, treeAt } from "#properties/harness/engine/files/git-revision.ts"
-import { type Context, textAt } from "#properties/harness/manifests/gitops/release.ts"
-import { shownUrl, type Source } from "#properties/harness/manifests/gitops/sources.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { checkOutTree, git, treeAt } from "#harness/files/git-revision.ts"
+import { type Context, textAt } from "#harness/manifests/gitops/release.ts"
+import { shownUrl, type Source } from "#harness/manifests/gitops/sources.ts"
 
 const branchOf = (revision: string): string => revision.replace(/^(?:refs\/)?(?:heads\/|(?:remotes\/)?origin\/)/, "")
 

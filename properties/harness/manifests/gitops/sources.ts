@@ -1,9 +1,9 @@
 /** The address of a source, and the local path that --source gives for it. */
 import { existsSync, readdirSync } from "node:fs"
 import { join, sep } from "node:path"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import type { GitOpsOptions } from "#properties/harness/manifests/gitops/release.ts"
-import { isChart } from "#properties/harness/manifests/render/helm.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import type { GitOpsOptions } from "#harness/manifests/gitops/release.ts"
+import { isChart } from "#harness/manifests/render/helm.ts"
 
 export interface Source {
   readonly url: string | undefined

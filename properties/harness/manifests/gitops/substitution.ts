@@ -3,12 +3,12 @@
  * Source: fluxcd/pkg, kustomize/kustomize_varsub.go and envsubst/, as kustomize-controller 1.9 calls them.
  */
 import { stringify } from "yaml"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import { globSource } from "#properties/harness/manifests/gitops/source-ignore.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
-import { sopsStandIn } from "#properties/harness/manifests/render/sops.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { parseDocuments } from "#harness/files/documents.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import { globSource } from "#harness/manifests/gitops/source-ignore.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
+import { sopsStandIn } from "#harness/manifests/render/sops.ts"
 
 export type Variables = Readonly<Record<string, string>>
 

@@ -1,12 +1,12 @@
 /** Refuses the fields and annotations that fields.ts does not list, and notes those that are only assumed. */
 import { isRecord } from "#model/objects/record.ts"
 import { nearestHint } from "#properties/framework/nearest-name.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import { annotationsOf, type ToolName, wordsOf } from "#properties/harness/engine/objects/marks.ts"
-import { syncOptionsKey } from "#properties/harness/engine/objects/tools.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/awaiting.ts"
-import { annotationsByTool, type KnownFields, syncOptionNames } from "#properties/harness/manifests/gitops/fields.ts"
-import type { Context } from "#properties/harness/manifests/gitops/release.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import { annotationsOf, type ToolName, wordsOf } from "#harness/objects/marks.ts"
+import { syncOptionsKey } from "#harness/objects/tools.ts"
+import { subjectOf } from "#harness/run/script/awaiting.ts"
+import { annotationsByTool, type KnownFields, syncOptionNames } from "#harness/manifests/gitops/fields.ts"
+import type { Context } from "#harness/manifests/gitops/release.ts"
 
 /** The paths that a pattern stands for. Its braces must be balanced. */
 export const expanded = (pattern: string): ReadonlyArray<string> => {

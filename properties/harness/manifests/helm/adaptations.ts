@@ -3,10 +3,10 @@ import { isDeepStrictEqual } from "node:util"
 import type { ScriptObject } from "#model/events/steps.ts"
 import { isDefinition, locate } from "#model/kinds/catalogue.ts"
 import { isRecord } from "#model/objects/record.ts"
-import type { Prepared } from "#properties/harness/manifests/application/prepare.ts"
-import { standInDefinition } from "#properties/harness/manifests/application/stand-in-definitions.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
+import type { Prepared } from "#harness/manifests/application/prepare.ts"
+import { standInDefinition } from "#harness/manifests/application/stand-in-definitions.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
 
 type Objects = ReadonlyArray<ScriptObject>
 

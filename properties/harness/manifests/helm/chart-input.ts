@@ -1,25 +1,15 @@
 /** Reads an input in which one chart is left to Helm. */
 import { join } from "node:path"
 import { isDefinition, locate } from "#model/kinds/catalogue.ts"
-import { checkUnknownKind } from "#properties/harness/manifests/application/kinds.ts"
-import { placed, type Prepared, type PrepareOptions } from "#properties/harness/manifests/application/prepare.ts"
-import {
-  type ChartVersion,
-  type Deployed,
-  deployWithHelm,
-  type HelmSettings
-} from "#properties/harness/manifests/helm/deploy.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import {
-  type ChartOptions,
-  defaultRelease,
-  renderChart,
-  type RenderOptions
-} from "#properties/harness/manifests/render/helm.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
-import { allowedBy } from "#properties/harness/manifests/render/allowed.ts"
-import { withDependencies } from "#properties/harness/manifests/render/dependencies.ts"
+import { checkUnknownKind } from "#harness/manifests/application/kinds.ts"
+import { placed, type Prepared, type PrepareOptions } from "#harness/manifests/application/prepare.ts"
+import { type ChartVersion, type Deployed, deployWithHelm, type HelmSettings } from "#harness/manifests/helm/deploy.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { type ChartOptions, defaultRelease, renderChart, type RenderOptions } from "#harness/manifests/render/helm.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
+import { allowedBy } from "#harness/manifests/render/allowed.ts"
+import { withDependencies } from "#harness/manifests/render/dependencies.ts"
 
 type Manifests = ReadonlyArray<Manifest>
 

@@ -7,14 +7,14 @@ import { isDeepStrictEqual } from "node:util"
 import { Effect } from "effect"
 import type { HelmCommand } from "#model/events/helm.ts"
 import type { ScriptObject, Step } from "#model/events/steps.ts"
-import { loadOf } from "#properties/harness/manifests/application/loads.ts"
-import { autoscalerOf, rollable, unlessMalformed, valuesAt } from "#properties/harness/manifests/application/objects.ts"
-import type { Prepared } from "#properties/harness/manifests/application/prepare.ts"
-import { type Adaptations, adaptationsOf, assumedDefinitions } from "#properties/harness/manifests/helm/adaptations.ts"
-import { DrivenCluster } from "#properties/harness/manifests/helm/driven-cluster.ts"
-import { helmSession, type Performed, type RunHelm } from "#properties/harness/manifests/helm/session.ts"
-import { renderedText } from "#properties/harness/manifests/helm/stored-release.ts"
-import type { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import { loadOf } from "#harness/manifests/application/loads.ts"
+import { autoscalerOf, rollable, unlessMalformed, valuesAt } from "#harness/manifests/application/objects.ts"
+import type { Prepared } from "#harness/manifests/application/prepare.ts"
+import { type Adaptations, adaptationsOf, assumedDefinitions } from "#harness/manifests/helm/adaptations.ts"
+import { DrivenCluster } from "#harness/manifests/helm/driven-cluster.ts"
+import { helmSession, type Performed, type RunHelm } from "#harness/manifests/helm/session.ts"
+import { renderedText } from "#harness/manifests/helm/stored-release.ts"
+import type { BadInput } from "#harness/files/bad-input.ts"
 import {
   type RenderOptions,
   defaultRelease,
@@ -22,12 +22,12 @@ import {
   maskSecretSettings,
   settingArguments,
   withoutRandomValues
-} from "#properties/harness/manifests/render/helm.ts"
-import { isDeployed } from "#properties/harness/engine/objects/tools.ts"
-import type { Manifest } from "#properties/harness/manifests/render/manifest.ts"
-import { withPinnedFunctions } from "#properties/harness/manifests/render/pinned-functions.ts"
-import type { RandomValues } from "#properties/harness/manifests/render/random-values.ts"
-import { besideRelease } from "#properties/harness/engine/run/script/helm.ts"
+} from "#harness/manifests/render/helm.ts"
+import { isDeployed } from "#harness/objects/tools.ts"
+import type { Manifest } from "#harness/manifests/render/manifest.ts"
+import { withPinnedFunctions } from "#harness/manifests/render/pinned-functions.ts"
+import type { RandomValues } from "#harness/manifests/render/random-values.ts"
+import { besideRelease } from "#harness/run/script/helm.ts"
 
 type Manifests = ReadonlyArray<Manifest>
 type Objects = ReadonlyArray<ScriptObject>

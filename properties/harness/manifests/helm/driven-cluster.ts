@@ -10,10 +10,10 @@ import type { ApiObject } from "#model/kinds.ts"
 import { builtInResources } from "#model/kinds/catalogue.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { ApplicationState } from "#properties/application/state.ts"
-import { runInputFor, withSimpleControlPlane } from "#properties/harness/manifests/application/run-input.ts"
-import type { Topology } from "#properties/harness/engine/generators/run-input.ts"
-import { Run } from "#properties/harness/engine/run.ts"
-import { CommittedObjects } from "#properties/harness/manifests/helm/committed-objects.ts"
+import { runInputFor, withSimpleControlPlane } from "#harness/manifests/application/run-input.ts"
+import type { Topology } from "#harness/generate/run-input.ts"
+import { Run } from "#harness/run.ts"
+import { CommittedObjects } from "#harness/manifests/helm/committed-objects.ts"
 
 const answerStep_ms = 2
 const answer_max_ms = 120_000

@@ -11,17 +11,12 @@ import type { ApiObject } from "#model/kinds.ts"
 import { definitions } from "#model/kinds/catalogue.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import { isOver } from "#model/objects/pod/phase.ts"
-import { resourceOf } from "#properties/harness/manifests/application/objects.ts"
-import type { Adaptations } from "#properties/harness/manifests/helm/adaptations.ts"
-import type { DrivenCluster } from "#properties/harness/manifests/helm/driven-cluster.ts"
-import {
-  isOfStorage,
-  nameOfWrite,
-  type StoredRelease,
-  storedRelease
-} from "#properties/harness/manifests/helm/stored-release.ts"
-import { takesEffectLater } from "#properties/harness/engine/run/script/apply.ts"
-import { subjectOfRequest } from "#properties/harness/engine/run/script/helm.ts"
+import { resourceOf } from "#harness/manifests/application/objects.ts"
+import type { Adaptations } from "#harness/manifests/helm/adaptations.ts"
+import type { DrivenCluster } from "#harness/manifests/helm/driven-cluster.ts"
+import { isOfStorage, nameOfWrite, type StoredRelease, storedRelease } from "#harness/manifests/helm/stored-release.ts"
+import { takesEffectLater } from "#harness/run/script/apply.ts"
+import { subjectOfRequest } from "#harness/run/script/helm.ts"
 
 type OnMail = (mail: WatchMail) => void
 

@@ -1,7 +1,7 @@
 /** Reads the Secret in which Helm stores a release. Source: pkg/storage/driver/util.go of Helm 3 and 4. */
 import { gunzipSync } from "node:zlib"
 import type { HelmWrite } from "#model/events/helm.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
 
 export interface StoredRelease {
   /** The rendered objects that are no hooks. */

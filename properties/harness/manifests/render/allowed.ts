@@ -1,5 +1,5 @@
 /** Parses --allow, which lets the reading of a repository do more than read its files. */
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
 
 export interface Allowed {
   /** The dependencies that a local chart declares may be fetched. */

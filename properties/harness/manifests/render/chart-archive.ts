@@ -1,7 +1,7 @@
 /** Reads and changes the files of a packaged chart in memory. */
 import { gunzipSync, gzipSync } from "node:zlib"
 import { createSync, entriesSync, WriteEntry } from "tar"
-import { inputLimits } from "#properties/harness/engine/files/limits.ts"
+import { inputLimits } from "#harness/files/limits.ts"
 
 /** Returns the new content, or undefined to keep the file. */
 export type Rewrite = (path: string, content: Buffer) => Buffer | undefined

@@ -1,10 +1,10 @@
 /** Gives a copy of a chart the dependencies that it declares. Few repositories hold their archives. */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync } from "node:fs"
 import { basename, join, resolve } from "node:path"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { readDocuments } from "#properties/harness/engine/files/decode.ts"
-import type { Allowed } from "#properties/harness/manifests/render/allowed.ts"
-import { outputOf, withScratch } from "#properties/harness/manifests/render/renderer.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { readDocuments } from "#harness/files/decode.ts"
+import type { Allowed } from "#harness/manifests/render/allowed.ts"
+import { outputOf, withScratch } from "#harness/manifests/render/renderer.ts"
 
 interface Dependency {
   readonly name: string

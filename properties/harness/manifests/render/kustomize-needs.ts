@@ -2,8 +2,8 @@
 import { existsSync, realpathSync, statSync } from "node:fs"
 import { join, resolve } from "node:path"
 import { isRecord } from "#model/objects/record.ts"
-import { parseDocuments } from "#properties/harness/engine/files/documents.ts"
-import { readText } from "#properties/harness/engine/files/text.ts"
+import { parseDocuments } from "#harness/files/documents.ts"
+import { readText } from "#harness/files/text.ts"
 
 export const kustomizationNames: ReadonlyArray<string> = ["kustomization.yaml", "kustomization.yml", "Kustomization"]
 

@@ -1,22 +1,22 @@
 /** Builds a kustomization with the user's kubectl or kustomize. */
 import { existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync, writeFileSync } from "node:fs"
 import { dirname, join, relative, resolve, sep } from "node:path"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { readDocuments } from "#properties/harness/engine/files/decode.ts"
-import { childOf, type Located, parseDocuments } from "#properties/harness/engine/files/documents.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import { type Manifest, objectsIn } from "#properties/harness/manifests/render/manifest.ts"
-import { outputOf, withScratch } from "#properties/harness/manifests/render/renderer.ts"
-import { locatedIn } from "#properties/harness/manifests/render/template-lines.ts"
-import type { Allowed } from "#properties/harness/manifests/render/allowed.ts"
-import { isBelow } from "#properties/harness/engine/files/paths.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { readDocuments } from "#harness/files/decode.ts"
+import { childOf, type Located, parseDocuments } from "#harness/files/documents.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import { type Manifest, objectsIn } from "#harness/manifests/render/manifest.ts"
+import { outputOf, withScratch } from "#harness/manifests/render/renderer.ts"
+import { locatedIn } from "#harness/manifests/render/template-lines.ts"
+import type { Allowed } from "#harness/manifests/render/allowed.ts"
+import { isBelow } from "#harness/files/paths.ts"
 import {
   type Fields,
   kustomizationAt,
   kustomizationIn,
   kustomizationNames,
   kustomizeNeeds
-} from "#properties/harness/manifests/render/kustomize-needs.ts"
+} from "#harness/manifests/render/kustomize-needs.ts"
 
 export { kustomizationIn, kustomizationNames }
 

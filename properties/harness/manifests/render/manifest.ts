@@ -1,10 +1,10 @@
 /** Turns a parsed document into manifests: objects that know their file and the line of each field. */
 import { isRecord } from "#model/objects/record.ts"
-import { badInputAt, childOf, type Located, type Path } from "#properties/harness/engine/files/documents.ts"
-import { asApplied, isRecreatedFrom, type ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import { isHook } from "#properties/harness/engine/objects/tools.ts"
-import { withoutSops } from "#properties/harness/manifests/render/sops.ts"
-import { plural } from "#properties/harness/engine/counts.ts"
+import { badInputAt, childOf, type Located, type Path } from "#harness/files/documents.ts"
+import { asApplied, isRecreatedFrom, type ManifestObject } from "#harness/objects/exported.ts"
+import { isHook } from "#harness/objects/tools.ts"
+import { withoutSops } from "#harness/manifests/render/sops.ts"
+import { plural } from "#harness/counts.ts"
 
 /** MaxGeneratedNameLength. */
 const generatedPrefix_max = 58

@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { renderChart } from "#properties/harness/manifests/render/helm.ts"
-import { withPinnedFunctions } from "#properties/harness/manifests/render/pinned-functions.ts"
+import { renderChart } from "#harness/manifests/render/helm.ts"
+import { withPinnedFunctions } from "#harness/manifests/render/pinned-functions.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
 import { enterFileTree } from "#properties/testing/file-tree.ts"
 

@@ -9,9 +9,9 @@ import { mkdtempSync, readFileSync, statSync, writeFileSync } from "node:fs"
 import { basename, dirname, join } from "node:path"
 import { globSync } from "tinyglobby"
 import { epoch_ms } from "#model/limits.ts"
-import { type Rewrite, rewrittenArchive } from "#properties/harness/manifests/render/chart-archive.ts"
-import { copyChart } from "#properties/harness/manifests/render/dependencies.ts"
-import { actionsIn, type Token } from "#properties/harness/manifests/render/template-actions.ts"
+import { type Rewrite, rewrittenArchive } from "#harness/manifests/render/chart-archive.ts"
+import { copyChart } from "#harness/manifests/render/dependencies.ts"
+import { actionsIn, type Token } from "#harness/manifests/render/template-actions.ts"
 
 export interface Pinning {
   /** The number of Helm commands before this one (default: 0). Each gets a later time. */

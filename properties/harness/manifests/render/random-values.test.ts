@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { RandomValues } from "#properties/harness/manifests/render/random-values.ts"
+import { RandomValues } from "#harness/manifests/render/random-values.ts"
 
 const object = (name, spec) => ({ apiVersion: "v1", kind: "Service", metadata: { name }, spec })
 const replaced = (first, second, third = first) => {

@@ -4,7 +4,7 @@
  */
 import { isDefinition } from "#model/kinds/catalogue.ts"
 import { isRecord } from "#model/objects/record.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
 
 /** The words and separators of a string. A random word is undefined. */
 type Pattern = ReadonlyArray<string | undefined>

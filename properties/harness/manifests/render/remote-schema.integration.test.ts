@@ -5,7 +5,7 @@ import { rmSync } from "node:fs"
 import { createServer } from "node:http"
 import { promisify } from "node:util"
 import { expect, it, onTestFinished } from "vitest"
-import { offlineFlags, withSchemaRemedy } from "#properties/harness/manifests/render/remote-schema.ts"
+import { offlineFlags, withSchemaRemedy } from "#harness/manifests/render/remote-schema.ts"
 import { enterFileTree } from "#properties/testing/file-tree.ts"
 
 const chartFile = (name) => `{apiVersion: v2, name: ${name}, version: 1.0.0}`

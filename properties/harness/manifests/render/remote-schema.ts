@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs"
 import { globSync } from "tinyglobby"
-import { filesInArchive } from "#properties/harness/manifests/render/chart-archive.ts"
+import { filesInArchive } from "#harness/manifests/render/chart-archive.ts"
 
 /** Helm has had this flag since 3.16. */
 const skipSchemaFlag = "--skip-schema-validation"

@@ -3,10 +3,10 @@ import { spawnSync } from "node:child_process"
 import { mkdtempSync, rmSync } from "node:fs"
 import { devNull, tmpdir } from "node:os"
 import { join } from "node:path"
-import { BadInput, describeFileError, errorCode } from "#properties/harness/engine/files/bad-input.ts"
-import { inputLimits, overLimit } from "#properties/harness/engine/files/limits.ts"
-import { withSchemaRemedy } from "#properties/harness/manifests/render/remote-schema.ts"
-import { withoutQuotedYaml } from "#properties/harness/engine/secrets/kubectl-text.ts"
+import { BadInput, describeFileError, errorCode } from "#harness/files/bad-input.ts"
+import { inputLimits, overLimit } from "#harness/files/limits.ts"
+import { withSchemaRemedy } from "#harness/manifests/render/remote-schema.ts"
+import { withoutQuotedYaml } from "#harness/secrets/kubectl-text.ts"
 
 const timeout_minutes = 5
 

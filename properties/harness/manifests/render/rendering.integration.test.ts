@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
-import { readManifestsSync } from "#properties/harness/manifests/render.ts"
+import { readManifestsSync } from "#harness/manifests/render.ts"
 import { inProcess } from "#properties/testing/cli.ts"
 import { enterFileTree } from "#properties/testing/file-tree.ts"
 

@@ -1,6 +1,6 @@
 /** Gives the values that SOPS encrypted a stand-in. Nothing is decrypted. */
 import { isRecord } from "#model/objects/record.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
 
 export const sopsStandIn = "sops-stand-in"
 

@@ -3,8 +3,8 @@
  * and indentation, and stops at the nearest ancestor that the file spells out.
  */
 import { existsSync } from "node:fs"
-import { childOf, type Located, type Path } from "#properties/harness/engine/files/documents.ts"
-import { readText } from "#properties/harness/engine/files/text.ts"
+import { childOf, type Located, type Path } from "#harness/files/documents.ts"
+import { readText } from "#harness/files/text.ts"
 
 /** A key of a mapping, or the dash of a list's item. */
 interface Entry {

@@ -18,8 +18,8 @@ import type { Harm } from "#properties/application/forecast/harms.ts"
 import { platformOf, shownSurgeOf } from "#properties/application/forecast/platforms.ts"
 import type { Dependency } from "#properties/application/forecast/workloads.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
-import type { ClusterState, Found } from "#properties/harness/manifests/snapshot/read.ts"
-import type { SnapshotRelease } from "#properties/harness/manifests/snapshot/release.ts"
+import type { ClusterState, Found } from "#harness/manifests/snapshot/read.ts"
+import type { SnapshotRelease } from "#harness/manifests/snapshot/release.ts"
 
 /** Something that neither a flag nor the input settles, and that can decide a claim. */
 export interface Gap {

@@ -1,8 +1,8 @@
 /** Kubernetes keeps up to 12,500 finished pods. They count towards no limit, and a run needs few of them. */
 import { controllerOf } from "#model/controller.ts"
 import { covers, type PodDisruptionBudget } from "#model/objects/pod-disruption-budget.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import type { Found } from "#properties/harness/manifests/snapshot/read.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import type { Found } from "#harness/manifests/snapshot/read.ts"
 
 /** Up to this number, restoring them all takes little time. */
 const allKept_max = 1_000

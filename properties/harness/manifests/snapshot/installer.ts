@@ -1,7 +1,7 @@
 /** kubeadm has not annotated its Nodes since 1.34. So the Nodes get a mark if other objects show kubeadm. */
 import type { ApiObject } from "#model/kinds.ts"
 import { kubeadmKey } from "#properties/application/forecast/platforms.ts"
-import type { Found } from "#properties/harness/manifests/snapshot/read.ts"
+import type { Found } from "#harness/manifests/snapshot/read.ts"
 
 /** Source: kubernetes v1.36, cmd/kubeadm/app/constants/constants.go. */
 const showsKubeadm = ({ object: { metadata }, resource }: Found): boolean => {

@@ -1,12 +1,12 @@
 /** The Nodes of --cluster, for a snapshot that lacks them. */
 import type { ApiObject } from "#model/kinds.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { readDocuments } from "#properties/harness/engine/files/decode.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { clusterFor, readClusterDescription } from "#properties/harness/manifests/cluster-description.ts"
-import type { ClusterDescription } from "#properties/harness/manifests/cluster-description/schema.ts"
-import { objectsIn } from "#properties/harness/manifests/render/manifest.ts"
-import type { Found } from "#properties/harness/manifests/snapshot/read.ts"
+import { readDocuments } from "#harness/files/decode.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { clusterFor, readClusterDescription } from "#harness/manifests/cluster-description.ts"
+import type { ClusterDescription } from "#harness/manifests/cluster-description/schema.ts"
+import { objectsIn } from "#harness/manifests/render/manifest.ts"
+import type { Found } from "#harness/manifests/snapshot/read.ts"
 
 /** A path, or a description itself. */
 export type Nodes = string | ClusterDescription | undefined

@@ -6,7 +6,7 @@ import { type ApiObject, isKind } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isReady } from "#model/objects/pod/phase.ts"
 import { referencesOf } from "#model/objects/pod/references.ts"
-import type { ClusterState } from "#properties/harness/manifests/snapshot/read.ts"
+import type { ClusterState } from "#harness/manifests/snapshot/read.ts"
 
 const needs = ({ spec }: Pod, resource: string): boolean =>
   resource === "serviceaccounts" || referencesOf(spec).some((reference) => reference.resource === resource)

@@ -1,11 +1,11 @@
 /** A snapshot as the application of a scenario or of a served session. */
 import { resourcesFor } from "#model/kinds/catalogue.ts"
-import { plural } from "#properties/harness/engine/counts.ts"
-import { subjectOf } from "#properties/harness/engine/run/script/apply.ts"
-import type { Prepared } from "#properties/harness/manifests/application/prepare.ts"
-import type { LoadedSnapshot } from "#properties/harness/manifests/snapshot.ts"
-import { restoredIn } from "#properties/harness/manifests/application/objects.ts"
-import { isOfInput } from "#properties/harness/manifests/snapshot/assumptions.ts"
+import { plural } from "#harness/counts.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
+import type { Prepared } from "#harness/manifests/application/prepare.ts"
+import type { LoadedSnapshot } from "#harness/manifests/snapshot.ts"
+import { restoredIn } from "#harness/manifests/application/objects.ts"
+import { isOfInput } from "#harness/manifests/snapshot/assumptions.ts"
 
 export const snapshotCommand = "plimsoll record --snapshot --out cluster.ndjson.gz"
 

@@ -5,11 +5,11 @@ import { gzipSync } from "node:zlib"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { stringify } from "yaml"
-import { budget, deployment, exported, node, podSpec } from "#properties/harness/dev/exported-clusters.ts"
-import { readClusterState } from "#properties/harness/manifests/snapshot/read.ts"
+import { budget, deployment, exported, node, podSpec } from "#harness/dev/exported-clusters.ts"
+import { readClusterState } from "#harness/manifests/snapshot/read.ts"
 import { casesOf, copyOfCases, inDirectory } from "#properties/testing/cases.ts"
 import { inProcess, newDirectory } from "#properties/testing/cli.ts"
-import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
+import { drawValues } from "#harness/generate/draw-values.ts"
 
 describe.each(["bundles", "files", "sources"])("the cases of %s", (table) => {
   let directory

@@ -1,10 +1,10 @@
 /** Finds the release of the cluster that a snapshot shows. */
 import { defaultRelease, releaseOf } from "#model/kinds/releases.ts"
-import { fieldOf } from "#properties/harness/engine/objects/demand.ts"
-import { readClusterDescription } from "#properties/harness/manifests/cluster-description.ts"
-import { chooseRelease, type ChosenRelease } from "#properties/harness/manifests/kubernetes-release.ts"
-import type { Nodes } from "#properties/harness/manifests/snapshot/nodes.ts"
-import type { ClusterState, Found } from "#properties/harness/manifests/snapshot/read.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { readClusterDescription } from "#harness/manifests/cluster-description.ts"
+import { chooseRelease, type ChosenRelease } from "#harness/manifests/kubernetes-release.ts"
+import type { Nodes } from "#harness/manifests/snapshot/nodes.ts"
+import type { ClusterState, Found } from "#harness/manifests/snapshot/read.ts"
 
 export interface SnapshotRelease extends ChosenRelease {
   /** The known release that the run follows. */

@@ -10,7 +10,7 @@ import { type ApiObject, isKind, type Objects } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Pod, PodTemplate } from "#model/objects/pod.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
-import { uidFor } from "#properties/harness/manifests/snapshot/stored.ts"
+import { uidFor } from "#harness/manifests/snapshot/stored.ts"
 
 type Deployment = Objects["deployments"]
 type ReplicaSet = Objects["replicasets"]

@@ -1,7 +1,7 @@
 /** Replaces the values of Secrets, ConfigMaps and `env` by numbered stand-ins. Equal values get equal ones. */
 import { Predicate } from "effect"
-import { manifestAnnotations } from "#properties/harness/engine/secrets/content-stand-ins.ts"
-import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
+import { manifestAnnotations } from "#harness/secrets/content-stand-ins.ts"
+import { knownSecrets } from "#harness/secrets/known-secrets.ts"
 
 const mapValues = (record: object, change: (value: unknown, key: string) => unknown): Record<string, unknown> =>
   Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value, key)]))

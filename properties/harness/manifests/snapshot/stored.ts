@@ -11,7 +11,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { timeOf } from "#model/objects/time.ts"
 import { bindCompleted } from "#model/objects/volume-constants.ts"
-import type { Found } from "#properties/harness/manifests/snapshot/read.ts"
+import type { Found } from "#harness/manifests/snapshot/read.ts"
 import { decodeBody } from "#impl/api-server/decode.ts"
 
 /** The Unix times of a snapshot. An object without a creationTimestamp is as old as the oldest. */

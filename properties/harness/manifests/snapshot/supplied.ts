@@ -3,10 +3,10 @@ import { type ApiObject, isKind, keyOf, type Objects } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver } from "#model/objects/pod/phase.ts"
 import { claimNameOf, classNameOf, driver } from "#model/objects/volume-constants.ts"
-import { withSimulatedDriver } from "#properties/harness/manifests/cluster-description/storage.ts"
-import type { ManifestObject } from "#properties/harness/engine/objects/exported.ts"
-import type { ClusterState, Found } from "#properties/harness/manifests/snapshot/read.ts"
-import { uidFor } from "#properties/harness/manifests/snapshot/stored.ts"
+import { withSimulatedDriver } from "#harness/manifests/cluster-description/storage.ts"
+import type { ManifestObject } from "#harness/objects/exported.ts"
+import type { ClusterState, Found } from "#harness/manifests/snapshot/read.ts"
+import { uidFor } from "#harness/manifests/snapshot/stored.ts"
 
 type Claim = Objects["persistentvolumeclaims"]
 

@@ -3,7 +3,7 @@
  * follow, or else all pods would have one owner.
  */
 import { type ApiObject, isKind } from "#model/kinds.ts"
-import { uidFor } from "#properties/harness/manifests/snapshot/stored.ts"
+import { uidFor } from "#harness/manifests/snapshot/stored.ts"
 
 interface Reference {
   readonly kind: string

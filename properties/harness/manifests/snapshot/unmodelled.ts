@@ -7,7 +7,7 @@ import { gapsIn } from "#model/objects/fields/gaps.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
 import { nodesText as namesText } from "#properties/application/forecast/claims.ts"
-import type { ClusterState } from "#properties/harness/manifests/snapshot/read.ts"
+import type { ClusterState } from "#harness/manifests/snapshot/read.ts"
 
 /** Why the placement of the pod's replacement is not modelled. */
 export const whyUnmodelled = (pod: Pod, covers: ClusterState["covers"], release?: string): string | undefined => {

@@ -13,7 +13,7 @@ import {
   type Webhook
 } from "#properties/application/forecast/webhooks.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
-import type { ClusterState, Found } from "#properties/harness/manifests/snapshot/read.ts"
+import type { ClusterState, Found } from "#harness/manifests/snapshot/read.ts"
 
 const resources = ["mutatingwebhookconfigurations", "validatingwebhookconfigurations"]
 

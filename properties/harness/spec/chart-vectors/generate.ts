@@ -2,19 +2,19 @@
  * Generates the vectors of one chart, with the chart as the oracle. A transition gets its stored sequence if that is
  * still valid, else the shortest candidate, else the result of a search. A guard gets the near misses of those.
  */
-import type { Transition } from "#properties/harness/engine/check/conformance/structure.ts"
-import type { Accepted, ChartVectors, Missing, Rejected } from "#properties/harness/spec/chart-vectors.ts"
-import { reasonFor } from "#properties/harness/spec/chart-vectors/missing.ts"
-import { NearMisses } from "#properties/harness/spec/chart-vectors/near-misses.ts"
-import { variantsOf } from "#properties/harness/spec/chart-vectors/other-limits.ts"
-import { fitted } from "#properties/harness/spec/chart-vectors/proposals.ts"
-import { Search } from "#properties/harness/spec/chart-vectors/search.ts"
+import type { Transition } from "#harness/checks/conformance/structure.ts"
+import type { Accepted, ChartVectors, Missing, Rejected } from "#harness/spec/chart-vectors.ts"
+import { reasonFor } from "#harness/spec/chart-vectors/missing.ts"
+import { NearMisses } from "#harness/spec/chart-vectors/near-misses.ts"
+import { variantsOf } from "#harness/spec/chart-vectors/other-limits.ts"
+import { fitted } from "#harness/spec/chart-vectors/proposals.ts"
+import { Search } from "#harness/spec/chart-vectors/search.ts"
 import {
   asSeen, isAboutObject, isRejected, linked, pathTo, Player, type Position, type Sequence
-} from "#properties/harness/spec/chart-vectors/sequence.ts"
-import { shorten } from "#properties/harness/spec/chart-vectors/shorten.ts"
-import { acceptedVector, moveOf, nameOf, rejectedVector } from "#properties/harness/spec/chart-vectors/steps.ts"
-import { Vocabulary } from "#properties/harness/spec/chart-vectors/vocabulary.ts"
+} from "#harness/spec/chart-vectors/sequence.ts"
+import { shorten } from "#harness/spec/chart-vectors/shorten.ts"
+import { acceptedVector, moveOf, nameOf, rejectedVector } from "#harness/spec/chart-vectors/steps.ts"
+import { Vocabulary } from "#harness/spec/chart-vectors/vocabulary.ts"
 
 type Goal = (position: Position) => boolean
 

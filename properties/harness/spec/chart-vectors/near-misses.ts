@@ -2,12 +2,12 @@
  * Finds events that a guard rejects although they differ from an accepted event in one field only. A number is moved
  * to the guard's bound, so that the accepted and the rejected value are neighbours.
  */
-import { type Path, patternOf, replaced, valueAt } from "#properties/harness/spec/chart-vectors/paths.ts"
+import { type Path, patternOf, replaced, valueAt } from "#harness/spec/chart-vectors/paths.ts"
 import {
   isAboutObject, isRejected, type Move, type Player, type Position, type Sequence
-} from "#properties/harness/spec/chart-vectors/sequence.ts"
-import { shorten } from "#properties/harness/spec/chart-vectors/shorten.ts"
-import type { Vocabulary } from "#properties/harness/spec/chart-vectors/vocabulary.ts"
+} from "#harness/spec/chart-vectors/sequence.ts"
+import { shorten } from "#harness/spec/chart-vectors/shorten.ts"
+import type { Vocabulary } from "#harness/spec/chart-vectors/vocabulary.ts"
 
 export interface NearMiss {
   /** The changed field, and for a number the direction: "clock_ms too low". */

@@ -1,6 +1,6 @@
 /** Variants of a chart with one limit doubled or halved. A vector that a variant fails shows what the limit does. */
-import { partsOf, replaced } from "#properties/harness/spec/chart-vectors/paths.ts"
-import { Player, type Position } from "#properties/harness/spec/chart-vectors/sequence.ts"
+import { partsOf, replaced } from "#harness/spec/chart-vectors/paths.ts"
+import { Player, type Position } from "#harness/spec/chart-vectors/sequence.ts"
 
 interface Variant {
   /** "renewDeadline_ms: not doubled" */

@@ -1,8 +1,8 @@
 /** Proposes the next move of a sequence: an example event, fitted to the instance and changed at random. */
 import { equal } from "#model/objects/equality.ts"
-import { replaced } from "#properties/harness/spec/chart-vectors/paths.ts"
-import type { Move, Position } from "#properties/harness/spec/chart-vectors/sequence.ts"
-import type { Vocabulary } from "#properties/harness/spec/chart-vectors/vocabulary.ts"
+import { replaced } from "#harness/spec/chart-vectors/paths.ts"
+import type { Move, Position } from "#harness/spec/chart-vectors/sequence.ts"
+import type { Vocabulary } from "#harness/spec/chart-vectors/vocabulary.ts"
 
 /** Picks one of the values. */
 export type Pick = <T>(values: ReadonlyArray<T>) => T

@@ -2,8 +2,8 @@
 import type { Event } from "#model/events.ts"
 import type { DaemonSetView } from "#model/events/controllers/daemon-set.ts"
 import type { StatefulSetView } from "#model/events/controllers/stateful-set.ts"
-import type { Harvest } from "#properties/harness/spec/chart-vectors/harvest.ts"
-import type { Sequence } from "#properties/harness/spec/chart-vectors/sequence.ts"
+import type { Harvest } from "#harness/spec/chart-vectors/harvest.ts"
+import type { Sequence } from "#harness/spec/chart-vectors/sequence.ts"
 
 const sequence = (...events: ReadonlyArray<Event>): Sequence =>
   events.map((event) => ({ clock_ms: 0, actor: "controller-manager/0", entity: "web", event }))

@@ -1,9 +1,9 @@
 /** A seeded random search for a sequence with a given last step. It extends the positions that it has reached. */
 import { Chance } from "#impl/sim/draws.ts"
-import type { Node, Transition } from "#properties/harness/engine/check/conformance/structure.ts"
-import { type Pick, proposal } from "#properties/harness/spec/chart-vectors/proposals.ts"
-import { isOver, pathTo, type Player, type Position } from "#properties/harness/spec/chart-vectors/sequence.ts"
-import type { Vocabulary } from "#properties/harness/spec/chart-vectors/vocabulary.ts"
+import type { Node, Transition } from "#harness/checks/conformance/structure.ts"
+import { type Pick, proposal } from "#harness/spec/chart-vectors/proposals.ts"
+import { isOver, pathTo, type Player, type Position } from "#harness/spec/chart-vectors/sequence.ts"
+import type { Vocabulary } from "#harness/spec/chart-vectors/vocabulary.ts"
 
 /** The positions kept for each state. The first half stays, and later positions replace the second half. */
 const positions_max = 80

@@ -2,10 +2,10 @@
 import { Schema } from "effect"
 import { charts } from "#model/cluster.ts"
 import { Event } from "#model/events.ts"
-import { CompiledChart, type Instance } from "#properties/harness/engine/check/conformance/compile.ts"
-import { reasonOf } from "#properties/harness/engine/check/conformance/failure-message.ts"
-import type { Emitted } from "#properties/harness/engine/check/conformance/obligations.ts"
-import type { Transition } from "#properties/harness/engine/check/conformance/structure.ts"
+import { CompiledChart, type Instance } from "#harness/checks/conformance/compile.ts"
+import { reasonOf } from "#harness/checks/conformance/failure-message.ts"
+import type { Emitted } from "#harness/checks/conformance/obligations.ts"
+import type { Transition } from "#harness/checks/conformance/structure.ts"
 
 /** An event with the fields of its envelope that guards read. */
 export interface Move {

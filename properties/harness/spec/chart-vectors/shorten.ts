@@ -1,7 +1,7 @@
 /** Removes from a sequence the moves and the fields that it does not need. */
-import { keysOf, type Path, patternOf, replaced, valueAt } from "#properties/harness/spec/chart-vectors/paths.ts"
-import { asSeen, isAboutObject, linked, type Sequence } from "#properties/harness/spec/chart-vectors/sequence.ts"
-import { identifying } from "#properties/harness/spec/chart-vectors/vocabulary.ts"
+import { keysOf, type Path, patternOf, replaced, valueAt } from "#harness/spec/chart-vectors/paths.ts"
+import { asSeen, isAboutObject, linked, type Sequence } from "#harness/spec/chart-vectors/sequence.ts"
+import { identifying } from "#harness/spec/chart-vectors/vocabulary.ts"
 
 type Holds = (moves: Sequence) => boolean
 

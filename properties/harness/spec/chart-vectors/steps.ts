@@ -1,9 +1,7 @@
 /** Converts the generator's positions into the steps and vectors of the stored format, and stored steps back. */
-import type { Transition } from "#properties/harness/engine/check/conformance/structure.ts"
-import type { Accepted, Offered, Rejected, Step } from "#properties/harness/spec/chart-vectors.ts"
-import {
-  type Move, pathTo, type Player, type Position
-} from "#properties/harness/spec/chart-vectors/sequence.ts"
+import type { Transition } from "#harness/checks/conformance/structure.ts"
+import type { Accepted, Offered, Rejected, Step } from "#harness/spec/chart-vectors.ts"
+import { type Move, pathTo, type Player, type Position } from "#harness/spec/chart-vectors/sequence.ts"
 
 /** "standby: elector.acquired [mayAcquire] -> leading" */
 export const nameOf = ({ descriptor, guard, source, target }: Transition): string =>

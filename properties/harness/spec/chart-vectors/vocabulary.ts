@@ -1,10 +1,8 @@
 /** The events and values that the generator tries on one chart: those of its sequences, and those of the schemas. */
-import {
-  isComposite, keysOf, partsOf, type Path, patternOf, valueAt
-} from "#properties/harness/spec/chart-vectors/paths.ts"
+import { isComposite, keysOf, partsOf, type Path, patternOf, valueAt } from "#harness/spec/chart-vectors/paths.ts"
 import {
   isAboutObject, type Move, type Position, schemas, type Sequence
-} from "#properties/harness/spec/chart-vectors/sequence.ts"
+} from "#harness/spec/chart-vectors/sequence.ts"
 
 const values_max = 10
 const examples_max = 400

@@ -1,9 +1,9 @@
 /** The boundaries of a decision chart: its conditions, its states and their phases, and its kinds of work. */
 import { phasesOf, type Words } from "#model/decision-chart.ts"
 import { rulesOf, stateCondition } from "#model/specification.ts"
-import type { WorkResult } from "#properties/harness/spec/decision-vectors.ts"
-import type { Result } from "#properties/harness/spec/decision-vectors/evaluator.ts"
-import type { Decider } from "#properties/harness/spec/decisions.ts"
+import type { WorkResult } from "#harness/spec/decision-vectors.ts"
+import type { Result } from "#harness/spec/decision-vectors/evaluator.ts"
+import type { Decider } from "#harness/spec/decisions.ts"
 
 /** Their names are "RULE.CONDITION", "state NAME", "phase STATE.NAME" and "work NAME". */
 export const boundariesOf = ({ chart }: Decider): ReadonlyArray<string> => {

@@ -5,8 +5,8 @@
 import { strategyOf } from "#impl/api-server/registry.ts"
 import { resourceOfKind } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
-import { isList, isObject } from "#properties/harness/spec/decision-vectors/json-form.ts"
-import type { Json } from "#properties/harness/spec/shape.ts"
+import { isList, isObject } from "#harness/spec/decision-vectors/json-form.ts"
+import type { Json } from "#harness/spec/shape.ts"
 
 export type Path = ReadonlyArray<string | number>
 

@@ -1,13 +1,13 @@
 /** Applies a decision chart to a sample in the form of a vector. */
 import { type AnyWrite, conditionNamed } from "#model/specification.ts"
 import { type Read, recordingReads } from "#properties/framework/specification/reads.ts"
-import type { WorkResult, WriteResult } from "#properties/harness/spec/decision-vectors.ts"
-import type { Sample } from "#properties/harness/spec/decision-vectors/harvest.ts"
-import { type Collections, readerOf } from "#properties/harness/spec/decision-vectors/json-form.ts"
-import { plainFormOf } from "#properties/harness/spec/decision-vectors/plain-views.ts"
-import { resultsOf } from "#properties/harness/spec/decision-vectors/results.ts"
-import type { Decider } from "#properties/harness/spec/decisions.ts"
-import type { Json } from "#properties/harness/spec/shape.ts"
+import type { WorkResult, WriteResult } from "#harness/spec/decision-vectors.ts"
+import type { Sample } from "#harness/spec/decision-vectors/harvest.ts"
+import { type Collections, readerOf } from "#harness/spec/decision-vectors/json-form.ts"
+import { plainFormOf } from "#harness/spec/decision-vectors/plain-views.ts"
+import { resultsOf } from "#harness/spec/decision-vectors/results.ts"
+import type { Decider } from "#harness/spec/decisions.ts"
+import type { Json } from "#harness/spec/shape.ts"
 
 export type Result = WorkResult | WriteResult
 

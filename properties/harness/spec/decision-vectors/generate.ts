@@ -1,13 +1,13 @@
 /** Generates the vectors of a decision chart: it searches for pairs, and keeps those that show the most clauses. */
-import type { Stored } from "#properties/harness/spec/decision-vectors.ts"
-import { boundariesOf } from "#properties/harness/spec/decision-vectors/boundaries.ts"
-import { branchesOf, clausesOf, kindOf, placeOf } from "#properties/harness/spec/decision-vectors/clauses.ts"
-import { Vocabulary } from "#properties/harness/spec/decision-vectors/edits.ts"
-import { type Evaluator, evaluatorOf } from "#properties/harness/spec/decision-vectors/evaluator.ts"
-import type { Harvest, Sample } from "#properties/harness/spec/decision-vectors/harvest.ts"
-import { type Pair, Search } from "#properties/harness/spec/decision-vectors/search.ts"
-import type { Decider } from "#properties/harness/spec/decisions.ts"
-import type { Json } from "#properties/harness/spec/shape.ts"
+import type { Stored } from "#harness/spec/decision-vectors.ts"
+import { boundariesOf } from "#harness/spec/decision-vectors/boundaries.ts"
+import { branchesOf, clausesOf, kindOf, placeOf } from "#harness/spec/decision-vectors/clauses.ts"
+import { Vocabulary } from "#harness/spec/decision-vectors/edits.ts"
+import { type Evaluator, evaluatorOf } from "#harness/spec/decision-vectors/evaluator.ts"
+import type { Harvest, Sample } from "#harness/spec/decision-vectors/harvest.ts"
+import { type Pair, Search } from "#harness/spec/decision-vectors/search.ts"
+import type { Decider } from "#harness/spec/decisions.ts"
+import type { Json } from "#harness/spec/shape.ts"
 
 interface Candidate {
   readonly pair: Pair

@@ -1,5 +1,5 @@
 /** Converts views and writes to the plain JSON of a vector, and back. */
-import type { Json, JsonObject } from "#properties/harness/spec/shape.ts"
+import type { Json, JsonObject } from "#harness/spec/shape.ts"
 
 /** By path, with "*" for each index and each key of a map: the places at which a list or an object is a collection. */
 export type Collections = Record<string, "map" | "numberMap" | "set">

@@ -2,14 +2,14 @@
  * From a view to the writes or the end state that are right. An author runs a controller on the view and compares, and
  * so needs no checker. The rules decide every result.
  */
-import { endpointSliceOutcome } from "#properties/harness/spec/decision-vectors/outcomes/endpoint-slice.ts"
-import type { Outcome } from "#properties/harness/spec/decision-vectors/outcomes/outcome.ts"
-import { schedulerOutcome } from "#properties/harness/spec/decision-vectors/outcomes/scheduler.ts"
-import { workloadOutcomes } from "#properties/harness/spec/decision-vectors/outcomes/workloads.ts"
-import type { Stored } from "#properties/harness/spec/decision-vectors.ts"
-import { evaluatorOf } from "#properties/harness/spec/decision-vectors/evaluator.ts"
-import type { Decider } from "#properties/harness/spec/decisions.ts"
-import type { JsonObject } from "#properties/harness/spec/shape.ts"
+import { endpointSliceOutcome } from "#harness/spec/decision-vectors/outcomes/endpoint-slice.ts"
+import type { Outcome } from "#harness/spec/decision-vectors/outcomes/outcome.ts"
+import { schedulerOutcome } from "#harness/spec/decision-vectors/outcomes/scheduler.ts"
+import { workloadOutcomes } from "#harness/spec/decision-vectors/outcomes/workloads.ts"
+import type { Stored } from "#harness/spec/decision-vectors.ts"
+import { evaluatorOf } from "#harness/spec/decision-vectors/evaluator.ts"
+import type { Decider } from "#harness/spec/decisions.ts"
+import type { JsonObject } from "#harness/spec/shape.ts"
 
 /** By the exported name of a decision chart. */
 const outcomes: Readonly<Record<string, Outcome<never>>> = {

@@ -1,8 +1,8 @@
 /** Samples that generated runs rarely or never give, each made from one that they do give. */
-import { edited } from "#properties/harness/spec/decision-vectors/edits.ts"
-import type { Sample } from "#properties/harness/spec/decision-vectors/harvest.ts"
-import { schedulerViews } from "#properties/harness/spec/decision-vectors/scheduler-views.ts"
-import type { Json, JsonObject } from "#properties/harness/spec/shape.ts"
+import { edited } from "#harness/spec/decision-vectors/edits.ts"
+import type { Sample } from "#harness/spec/decision-vectors/harvest.ts"
+import { schedulerViews } from "#harness/spec/decision-vectors/scheduler-views.ts"
+import type { Json, JsonObject } from "#harness/spec/shape.ts"
 
 type Derive = (samples: ReadonlyArray<Sample>) => ReadonlyArray<Sample>
 

@@ -2,8 +2,8 @@
 import { phaseFor } from "#model/decision-chart.ts"
 import type { Rule } from "#model/described.ts"
 import { type AnyWrite, rulesOf, stateCondition, stateFor } from "#model/specification.ts"
-import type { WorkResult, WriteResult } from "#properties/harness/spec/decision-vectors.ts"
-import type { Decider } from "#properties/harness/spec/decisions.ts"
+import type { WorkResult, WriteResult } from "#harness/spec/decision-vectors.ts"
+import type { Decider } from "#harness/spec/decisions.ts"
 
 export interface Results {
   readonly ofWrite: (view: unknown, write: AnyWrite) => WriteResult

@@ -1,8 +1,8 @@
 /** The small clusters of the scheduler's rule vectors, as views of its decision chart. */
 import type { ApiObject } from "#model/kinds.ts"
 import { defaultPod } from "#model/objects/pod/defaults.ts"
-import { schedulerRules } from "#properties/harness/spec/rule-vectors/scheduler.ts"
-import type { Json, JsonObject } from "#properties/harness/spec/shape.ts"
+import { schedulerRules } from "#harness/spec/rule-vectors/scheduler.ts"
+import type { Json, JsonObject } from "#harness/spec/shape.ts"
 
 export interface NamedView {
   readonly name: string

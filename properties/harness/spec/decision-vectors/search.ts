@@ -3,13 +3,13 @@
  * or a time moves to the exact bound. An edited sample that takes a new branch of the rules is edited in its turn.
  */
 import type { Path, Read } from "#properties/framework/specification/reads.ts"
-import { crossed } from "#properties/harness/spec/decision-vectors/boundaries.ts"
-import { branchesOf, isItem, kindOf, placeOf } from "#properties/harness/spec/decision-vectors/clauses.ts"
-import { type Edit, edited, staysValid, type Vocabulary } from "#properties/harness/spec/decision-vectors/edits.ts"
-import type { Evaluator, Result } from "#properties/harness/spec/decision-vectors/evaluator.ts"
-import type { Sample } from "#properties/harness/spec/decision-vectors/harvest.ts"
-import { signatureOf } from "#properties/harness/spec/decision-vectors/results.ts"
-import type { Json } from "#properties/harness/spec/shape.ts"
+import { crossed } from "#harness/spec/decision-vectors/boundaries.ts"
+import { branchesOf, isItem, kindOf, placeOf } from "#harness/spec/decision-vectors/clauses.ts"
+import { type Edit, edited, staysValid, type Vocabulary } from "#harness/spec/decision-vectors/edits.ts"
+import type { Evaluator, Result } from "#harness/spec/decision-vectors/evaluator.ts"
+import type { Sample } from "#harness/spec/decision-vectors/harvest.ts"
+import { signatureOf } from "#harness/spec/decision-vectors/results.ts"
+import type { Json } from "#harness/spec/shape.ts"
 
 export interface Evaluated {
   readonly sample: Sample

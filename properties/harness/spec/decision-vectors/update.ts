@@ -1,11 +1,11 @@
 /** Regenerates the stored vectors of some decision charts. Those that they have now are samples too. */
 import { existsSync, writeFileSync } from "node:fs"
 import { gzipSync } from "fflate"
-import { decisionVectorsFile, type Stored, storedDecisionVectors } from "#properties/harness/spec/decision-vectors.ts"
-import { generate } from "#properties/harness/spec/decision-vectors/generate.ts"
-import type { Harvest, Sample } from "#properties/harness/spec/decision-vectors/harvest.ts"
-import { rareSamples } from "#properties/harness/spec/decision-vectors/rare-samples.ts"
-import { type Decider, deciders } from "#properties/harness/spec/decisions.ts"
+import { decisionVectorsFile, type Stored, storedDecisionVectors } from "#harness/spec/decision-vectors.ts"
+import { generate } from "#harness/spec/decision-vectors/generate.ts"
+import type { Harvest, Sample } from "#harness/spec/decision-vectors/harvest.ts"
+import { rareSamples } from "#harness/spec/decision-vectors/rare-samples.ts"
+import { type Decider, deciders } from "#harness/spec/decisions.ts"
 
 const samplesIn = ({ work, writes }: Stored): ReadonlyArray<Sample> => [
   ...writes.map(({ view, write }) => ({ view, write })),

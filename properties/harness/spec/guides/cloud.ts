@@ -1,5 +1,5 @@
 /** The guides of the cloud and its controllers. */
-import type { Guide } from "#properties/harness/spec/shape.ts"
+import type { Guide } from "#harness/spec/shape.ts"
 
 export const cloudGuides: Readonly<Record<string, Guide>> = {
   "cloud-provider": {

@@ -1,5 +1,5 @@
 /** The guides of the infrastructure, the store, the client libraries and the controller manager. */
-import type { Guide } from "#properties/harness/spec/shape.ts"
+import type { Guide } from "#harness/spec/shape.ts"
 
 const infrastructure: Readonly<Record<string, Guide>> = {
   hardware: {

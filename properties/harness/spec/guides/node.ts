@@ -1,5 +1,5 @@
 /** The guides of the components on a node. */
-import type { Guide } from "#properties/harness/spec/shape.ts"
+import type { Guide } from "#harness/spec/shape.ts"
 
 export const nodeGuides: Readonly<Record<string, Guide>> = {
   kubelet: {

@@ -1,5 +1,5 @@
 /** The scheduler's guide. */
-import type { Guide } from "#properties/harness/spec/shape.ts"
+import type { Guide } from "#harness/spec/shape.ts"
 
 export const schedulerGuide: Guide = {
   purpose: `The scheduler gives each new pod a node. It finds the nodes on which the pod fits, chooses one, and binds

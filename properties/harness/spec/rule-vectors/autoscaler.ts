@@ -8,8 +8,8 @@ import {
 } from "#model/objects/horizontal-pod-autoscaler.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { ago, container, now, pod } from "#properties/harness/spec/rule-vectors/objects.ts"
-import { exactly, type Random, type RuleFile, ruleFile } from "#properties/harness/spec/rule-vectors/rule-file.ts"
+import { ago, container, now, pod } from "#harness/spec/rule-vectors/objects.ts"
+import { exactly, type Random, type RuleFile, ruleFile } from "#harness/spec/rule-vectors/rule-file.ts"
 
 const autoscalerWith = (spec: object): HorizontalPodAutoscaler =>
   defaultHorizontalPodAutoscaler({

@@ -8,8 +8,8 @@ import type { Pod } from "#model/objects/pod.ts"
 import { millisOf } from "#model/objects/time.ts"
 import { chart as queuedPod } from "#model/scheduler/queue-pod.ts"
 import { backoff_ms } from "#model/work-queue.ts"
-import { ago, now, pod } from "#properties/harness/spec/rule-vectors/objects.ts"
-import { exactly, type RuleFile, ruleFile } from "#properties/harness/spec/rule-vectors/rule-file.ts"
+import { ago, now, pod } from "#harness/spec/rule-vectors/objects.ts"
+import { exactly, type RuleFile, ruleFile } from "#harness/spec/rule-vectors/rule-file.ts"
 
 /** Sends events to one instance of a chart. Throws if the chart rejects an event. */
 class Instance<Chart extends AnyStateMachine> {

@@ -4,14 +4,8 @@ import { viewOf } from "#model/controllers/cron-job/view.ts"
 import type { CronJob } from "#model/objects/cron-job.ts"
 import type { Job } from "#model/objects/job.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { ago, container, now } from "#properties/harness/spec/rule-vectors/objects.ts"
-import {
-  type Allowed,
-  exactly,
-  type Random,
-  type RuleFile,
-  ruleFile
-} from "#properties/harness/spec/rule-vectors/rule-file.ts"
+import { ago, container, now } from "#harness/spec/rule-vectors/objects.ts"
+import { type Allowed, exactly, type Random, type RuleFile, ruleFile } from "#harness/spec/rule-vectors/rule-file.ts"
 
 interface Input {
   readonly now: string

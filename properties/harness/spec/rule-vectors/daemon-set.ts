@@ -15,9 +15,9 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { millisOf } from "#model/objects/time.ts"
 import type { ObservedObjects } from "#model/observed.ts"
-import { node, now } from "#properties/harness/spec/rule-vectors/objects.ts"
-import { type Allowed, type Random, type RuleFile, ruleFile } from "#properties/harness/spec/rule-vectors/rule-file.ts"
-import { type Health, healths, workload, workloadPod } from "#properties/harness/spec/rule-vectors/workloads.ts"
+import { node, now } from "#harness/spec/rule-vectors/objects.ts"
+import { type Allowed, type Random, type RuleFile, ruleFile } from "#harness/spec/rule-vectors/rule-file.ts"
+import { type Health, healths, workload, workloadPod } from "#harness/spec/rule-vectors/workloads.ts"
 
 interface Input {
   readonly now: string

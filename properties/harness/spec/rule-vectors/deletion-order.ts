@@ -2,8 +2,8 @@
 import { alone, type CrowdOf, wrongVictim } from "#model/controllers/replica-set/ranking.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { millisOf } from "#model/objects/time.ts"
-import { ago, now, pod, sidecar } from "#properties/harness/spec/rule-vectors/objects.ts"
-import { type Allowed, type Random, type RuleFile, ruleFile } from "#properties/harness/spec/rule-vectors/rule-file.ts"
+import { ago, now, pod, sidecar } from "#harness/spec/rule-vectors/objects.ts"
+import { type Allowed, type Random, type RuleFile, ruleFile } from "#harness/spec/rule-vectors/rule-file.ts"
 
 interface Input {
   readonly now: string

@@ -1,14 +1,9 @@
 /** Inputs for the scheduler's DynamicResources plugin. */
 import type { Inventory } from "#model/scheduler/devices/inventory.ts"
-import {
-  attribute,
-  gpuDriver as driver,
-  selecting,
-  withClaims
-} from "#properties/harness/engine/generators/sessions/device-objects.ts"
-import type { Cluster } from "#properties/harness/spec/rule-vectors/node-inputs.ts"
-import { node, pod } from "#properties/harness/spec/rule-vectors/objects.ts"
-import type { Inputs, Random } from "#properties/harness/spec/rule-vectors/rule-file.ts"
+import { attribute, gpuDriver as driver, selecting, withClaims } from "#harness/generate/sessions/device-objects.ts"
+import type { Cluster } from "#harness/spec/rule-vectors/node-inputs.ts"
+import { node, pod } from "#harness/spec/rule-vectors/objects.ts"
+import type { Inputs, Random } from "#harness/spec/rule-vectors/rule-file.ts"
 
 export interface DeviceCluster extends Cluster, Inventory {}
 

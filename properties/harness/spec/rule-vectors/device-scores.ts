@@ -2,8 +2,8 @@
 import { alternativesWeight, subRequests_max } from "#model/limits/devices.ts"
 import type { Node } from "#model/objects/node.ts"
 import { canMeetClaims } from "#model/scheduler/devices/satisfiable.ts"
-import { alternativeClaims, type DeviceCluster } from "#properties/harness/spec/rule-vectors/device-inputs.ts"
-import { exactly, type RuleFile, ruleFile } from "#properties/harness/spec/rule-vectors/rule-file.ts"
+import { alternativeClaims, type DeviceCluster } from "#harness/spec/rule-vectors/device-inputs.ts"
+import { exactly, type RuleFile, ruleFile } from "#harness/spec/rule-vectors/rule-file.ts"
 
 const preferenceFor = (input: DeviceCluster, node: Node): number => {
   const [claim, ...others] = input.claims

@@ -1,8 +1,8 @@
 /** Inputs for the scheduler plugins that count pods by topology domain: topology spread and inter-pod affinity. */
 import type { GivenPodSpec, Pod } from "#model/objects/pod.ts"
-import type { Cluster } from "#properties/harness/spec/rule-vectors/node-inputs.ts"
-import { hostname, node, now, pod, type PodSpec, zone } from "#properties/harness/spec/rule-vectors/objects.ts"
-import type { Inputs, Random } from "#properties/harness/spec/rule-vectors/rule-file.ts"
+import type { Cluster } from "#harness/spec/rule-vectors/node-inputs.ts"
+import { hostname, node, now, pod, type PodSpec, zone } from "#harness/spec/rule-vectors/objects.ts"
+import type { Inputs, Random } from "#harness/spec/rule-vectors/rule-file.ts"
 
 /** Two nodes in zone a, a tainted one in zone b, and one without a zone. */
 const nodes = [

@@ -1,8 +1,8 @@
 /** Inputs for the scheduler plugins that compare a pod with one node: names, taints, labels, ports and resources. */
 import type { Node } from "#model/objects/node.ts"
 import type { GivenContainer, NodeSelectorTerm, Pod, Toleration } from "#model/objects/pod.ts"
-import { container, node, pod, type PodSpec, sidecar } from "#properties/harness/spec/rule-vectors/objects.ts"
-import type { Inputs, Random } from "#properties/harness/spec/rule-vectors/rule-file.ts"
+import { container, node, pod, type PodSpec, sidecar } from "#harness/spec/rule-vectors/objects.ts"
+import type { Inputs, Random } from "#harness/spec/rule-vectors/rule-file.ts"
 
 export interface Cluster {
   readonly pod: Pod

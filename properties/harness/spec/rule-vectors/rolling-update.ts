@@ -4,8 +4,8 @@ import { newSetOf, prefix, sum, surgeOf } from "#model/controllers/deployment/se
 import { scaleUpLimit, sizesOf } from "#model/controllers/deployment/sizes.ts"
 import type { Deployment } from "#model/objects/deployment.ts"
 import type { ReplicaSet } from "#model/objects/replica-set.ts"
-import { ago, container } from "#properties/harness/spec/rule-vectors/objects.ts"
-import { exactly, type Random, type RuleFile, ruleFile } from "#properties/harness/spec/rule-vectors/rule-file.ts"
+import { ago, container } from "#harness/spec/rule-vectors/objects.ts"
+import { exactly, type Random, type RuleFile, ruleFile } from "#harness/spec/rule-vectors/rule-file.ts"
 
 type Amount = number | string
 type Strategy = readonly [replicas: number, maxSurge: Amount, maxUnavailable: Amount]

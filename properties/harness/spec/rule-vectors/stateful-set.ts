@@ -4,15 +4,9 @@ import { viewOf } from "#model/controllers/stateful-set/view.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { millisOf } from "#model/objects/time.ts"
 import type { ObservedObjects } from "#model/observed.ts"
-import { now } from "#properties/harness/spec/rule-vectors/objects.ts"
-import {
-  type Allowed,
-  exactly,
-  type Random,
-  type RuleFile,
-  ruleFile
-} from "#properties/harness/spec/rule-vectors/rule-file.ts"
-import { type Health, healths, workload, workloadPod } from "#properties/harness/spec/rule-vectors/workloads.ts"
+import { now } from "#harness/spec/rule-vectors/objects.ts"
+import { type Allowed, exactly, type Random, type RuleFile, ruleFile } from "#harness/spec/rule-vectors/rule-file.ts"
+import { type Health, healths, workload, workloadPod } from "#harness/spec/rule-vectors/workloads.ts"
 
 interface Input {
   readonly now: string

@@ -1,9 +1,9 @@
 /** Inputs for the scheduler's volume plugins. */
 import type { Objects } from "#model/kinds.ts"
 import { bindCompleted, driver, selectedNode } from "#model/objects/volume-constants.ts"
-import type { Cluster } from "#properties/harness/spec/rule-vectors/node-inputs.ts"
-import { type Labels, node, now, pod, type PodSpec, zone } from "#properties/harness/spec/rule-vectors/objects.ts"
-import type { Inputs, Random } from "#properties/harness/spec/rule-vectors/rule-file.ts"
+import type { Cluster } from "#harness/spec/rule-vectors/node-inputs.ts"
+import { type Labels, node, now, pod, type PodSpec, zone } from "#harness/spec/rule-vectors/objects.ts"
+import type { Inputs, Random } from "#harness/spec/rule-vectors/rule-file.ts"
 
 export interface VolumeCluster extends Cluster {
   readonly persistentVolumeClaims: ReadonlyArray<Objects["persistentvolumeclaims"]>

@@ -1,6 +1,6 @@
 /** Builds the workloads of the rule vectors, and their pods. */
 import type { Pod } from "#model/objects/pod.ts"
-import { ago, container, pod, type PodSpec } from "#properties/harness/spec/rule-vectors/objects.ts"
+import { ago, container, pod, type PodSpec } from "#harness/spec/rule-vectors/objects.ts"
 
 export const minReadySeconds = 30
 const labels = { app: "web" }

@@ -1,9 +1,9 @@
 /** The page of a suite: each case with its objects and its outcome, under the first step that it cites. */
-import type { CaseSpec } from "#properties/harness/spec/shape.ts"
-import { framed, permalink } from "#properties/harness/spec/site/frame.ts"
-import { dataFiles, type Links } from "#properties/harness/spec/site/links.ts"
-import { html, type Markup, related, sentence } from "#properties/harness/spec/site/markup.ts"
-import { storyOf } from "#properties/harness/spec/site/worked-case.ts"
+import type { CaseSpec } from "#harness/spec/shape.ts"
+import { framed, permalink } from "#harness/spec/site/frame.ts"
+import { dataFiles, type Links } from "#harness/spec/site/links.ts"
+import { html, type Markup, related, sentence } from "#harness/spec/site/markup.ts"
+import { storyOf } from "#harness/spec/site/worked-case.ts"
 
 const caseHtml = (links: Links, one: CaseSpec): Markup => {
   const { before, id, name, requirements, since } = one

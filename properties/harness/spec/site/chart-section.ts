@@ -1,14 +1,14 @@
 /** The section of a chart: the place of its drawing, its states and transitions, guards, actions and context. */
 import { charts as machines } from "#model/cluster.ts"
-import { chartDrawing } from "#properties/harness/engine/pages/chart-drawing.ts"
-import { chartOfPrograms } from "#properties/harness/spec/programs.ts"
-import type { ActionSpec, ChartSpec, GuardSpec, HeaderSpec, TransitionSpec } from "#properties/harness/spec/shape.ts"
-import { condition, limitNamed, limitsOf } from "#properties/harness/spec/site/conditions.ts"
-import { permalink } from "#properties/harness/spec/site/frame.ts"
-import { anchors, dataFiles, type Links } from "#properties/harness/spec/site/links.ts"
+import { chartDrawing } from "#harness/report/pages/chart-drawing.ts"
+import { chartOfPrograms } from "#harness/spec/programs.ts"
+import type { ActionSpec, ChartSpec, GuardSpec, HeaderSpec, TransitionSpec } from "#harness/spec/shape.ts"
+import { condition, limitNamed, limitsOf } from "#harness/spec/site/conditions.ts"
+import { permalink } from "#harness/spec/site/frame.ts"
+import { anchors, dataFiles, type Links } from "#harness/spec/site/links.ts"
 import {
   bullets, type Content, facts, html, joined, type Markup, prose, related, sentence, table
-} from "#properties/harness/spec/site/markup.ts"
+} from "#harness/spec/site/markup.ts"
 
 export const headerFacts = ({ errors, source, time }: HeaderSpec): ReadonlyArray<readonly [string, Content]> =>
   [["Time", sentence(time)], ["Errors", sentence(errors)], ["Source", source !== "" && prose(source)]]

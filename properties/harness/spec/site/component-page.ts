@@ -1,23 +1,19 @@
 /** The page of a component. */
-import type {
-  ComponentSpec, DecisionSpec, EventSpec, LimitSpec, PropertySpec
-} from "#properties/harness/spec/shape.ts"
-import { chartSection, headerFacts } from "#properties/harness/spec/site/chart-section.ts"
-import { limitsOf } from "#properties/harness/spec/site/conditions.ts"
-import { rulesSection, statechartSection } from "#properties/harness/spec/site/decision-section.ts"
-import { defectTable, exemptionTable } from "#properties/harness/spec/site/exemption-sections.ts"
-import { framed, permalink, type Section, type Topic, topicsOf } from "#properties/harness/spec/site/frame.ts"
-import { guideSections, stepsSections } from "#properties/harness/spec/site/guide-section.ts"
-import { programsSections } from "#properties/harness/spec/site/programs-section.ts"
-import { serverCasesSections } from "#properties/harness/spec/site/server-cases.ts"
-import { stepCasesSections } from "#properties/harness/spec/site/steps-section.ts"
-import { invariantTable } from "#properties/harness/spec/site/invariants-page.ts"
-import {
-  anchors, dataFiles, hasTopicPages, type Links, pageOf, shortName
-} from "#properties/harness/spec/site/links.ts"
+import type { ComponentSpec, DecisionSpec, EventSpec, LimitSpec, PropertySpec } from "#harness/spec/shape.ts"
+import { chartSection, headerFacts } from "#harness/spec/site/chart-section.ts"
+import { limitsOf } from "#harness/spec/site/conditions.ts"
+import { rulesSection, statechartSection } from "#harness/spec/site/decision-section.ts"
+import { defectTable, exemptionTable } from "#harness/spec/site/exemption-sections.ts"
+import { framed, permalink, type Section, type Topic, topicsOf } from "#harness/spec/site/frame.ts"
+import { guideSections, stepsSections } from "#harness/spec/site/guide-section.ts"
+import { programsSections } from "#harness/spec/site/programs-section.ts"
+import { serverCasesSections } from "#harness/spec/site/server-cases.ts"
+import { stepCasesSections } from "#harness/spec/site/steps-section.ts"
+import { invariantTable } from "#harness/spec/site/invariants-page.ts"
+import { anchors, dataFiles, hasTopicPages, type Links, pageOf, shortName } from "#harness/spec/site/links.ts"
 import {
   bullets, type Content, facts, html, joined, type Markup, prose, related, sentence, table
-} from "#properties/harness/spec/site/markup.ts"
+} from "#harness/spec/site/markup.ts"
 
 /** The page of the component that defines an event lists all its uses, and any other page lists its own. */
 const eventRow = (links: Links, component: string, event: EventSpec): Markup => {

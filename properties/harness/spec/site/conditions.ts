@@ -1,7 +1,7 @@
 /** The texts of a chart's guards, actions and terms, with links to the terms and the limits that they name. */
-import type { ChartSpec, GuardSpec } from "#properties/harness/spec/shape.ts"
-import type { Links } from "#properties/harness/spec/site/links.ts"
-import { bullets, type Content, html } from "#properties/harness/spec/site/markup.ts"
+import type { ChartSpec, GuardSpec } from "#harness/spec/shape.ts"
+import type { Links } from "#harness/spec/site/links.ts"
+import { bullets, type Content, html } from "#harness/spec/site/markup.ts"
 
 /** The id of the chart's limit that an identifier such as `context.limits.leaseDuration_ms` names. */
 export const limitNamed = (chart: ChartSpec, identifier: string): string | undefined =>

@@ -1,8 +1,8 @@
 /** The section of a decision chart: its drawing, the rules for each write, the work, and then the bookkeeping. */
-import type { DecisionSpec } from "#properties/harness/spec/shape.ts"
-import { headerFacts } from "#properties/harness/spec/site/chart-section.ts"
-import { permalink } from "#properties/harness/spec/site/frame.ts"
-import { anchors, dataFiles, type Links } from "#properties/harness/spec/site/links.ts"
+import type { DecisionSpec } from "#harness/spec/shape.ts"
+import { headerFacts } from "#harness/spec/site/chart-section.ts"
+import { permalink } from "#harness/spec/site/frame.ts"
+import { anchors, dataFiles, type Links } from "#harness/spec/site/links.ts"
 import {
   blocks,
   bullets,
@@ -14,7 +14,7 @@ import {
   prose,
   related,
   table
-} from "#properties/harness/spec/site/markup.ts"
+} from "#harness/spec/site/markup.ts"
 import type { ChartDrawing, DrawnState, DrawnTransition } from "#traces/page-data/chart.ts"
 
 type StateSpec = DecisionSpec["states"][number]

@@ -1,6 +1,6 @@
 /** The entry point of the site's assets/engine.js: the model's charts with their guards, built for the browser. */
-import type { ChartVectors } from "#properties/harness/spec/chart-vectors.ts"
-import { steppedChart } from "#properties/harness/spec/site/stepping.ts"
+import type { ChartVectors } from "#harness/spec/chart-vectors.ts"
+import { steppedChart } from "#harness/spec/site/stepping.ts"
 import type { SiteGlobals } from "#traces/page-data/site.ts"
 
 const globals = globalThis as SiteGlobals

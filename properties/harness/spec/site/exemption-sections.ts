@@ -1,8 +1,8 @@
 /** The tables of a component's exemptions, and of the known defects that violate its properties. */
-import type { ComponentSpec } from "#properties/harness/spec/shape.ts"
-import { permalink } from "#properties/harness/spec/site/frame.ts"
-import { anchors, type Links } from "#properties/harness/spec/site/links.ts"
-import { html, type Markup, prose, related, sentence, table } from "#properties/harness/spec/site/markup.ts"
+import type { ComponentSpec } from "#harness/spec/shape.ts"
+import { permalink } from "#harness/spec/site/frame.ts"
+import { anchors, type Links } from "#harness/spec/site/links.ts"
+import { html, type Markup, prose, related, sentence, table } from "#harness/spec/site/markup.ts"
 
 export const exemptionTable = (links: Links, component: ComponentSpec): Markup => {
   const own = links.catalogue.specification.exemptions.filter(({ components }) => components.includes(component.name))

@@ -1,9 +1,9 @@
 /** The page with the table of fields. */
 import { kindsWithoutRows } from "#model/objects/fields/cluster.ts"
-import type { FieldRowSpec, GapSpec } from "#properties/harness/spec/fields.ts"
-import { framed, type Section } from "#properties/harness/spec/site/frame.ts"
-import { type Links, pageOf } from "#properties/harness/spec/site/links.ts"
-import { html, joined, type Markup, table } from "#properties/harness/spec/site/markup.ts"
+import type { FieldRowSpec, GapSpec } from "#harness/spec/fields.ts"
+import { framed, type Section } from "#harness/spec/site/frame.ts"
+import { type Links, pageOf } from "#harness/spec/site/links.ts"
+import { html, joined, type Markup, table } from "#harness/spec/site/markup.ts"
 
 const gapHtml = ({ decides, isAssumption, says }: GapSpec): Markup =>
   html`<p><span class="badge warn">${isAssumption ? "assumption" : `can decide: ${decides}`}</span> ${says}.</p>`

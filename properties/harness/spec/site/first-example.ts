@@ -1,9 +1,9 @@
 /** The example of the start page: a small decision chart, its one rule, and a trace made of two of its vectors. */
 import type { Job } from "#model/objects/job.ts"
-import { storedDecisionVectors, type WriteVector } from "#properties/harness/spec/decision-vectors.ts"
-import { conditionRows, decisionDrawing } from "#properties/harness/spec/site/decision-section.ts"
-import { anchors, type Links, pageOf } from "#properties/harness/spec/site/links.ts"
-import { type Content, html, type Markup, prose, table } from "#properties/harness/spec/site/markup.ts"
+import { storedDecisionVectors, type WriteVector } from "#harness/spec/decision-vectors.ts"
+import { conditionRows, decisionDrawing } from "#harness/spec/site/decision-section.ts"
+import { anchors, type Links, pageOf } from "#harness/spec/site/links.ts"
+import { type Content, html, type Markup, prose, table } from "#harness/spec/site/markup.ts"
 
 const name = "ttl-after-finished"
 const storedName = "ttl-controller"

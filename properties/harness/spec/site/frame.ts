@@ -1,9 +1,9 @@
 /** What every page of the site has: the head, the top bar and the navigation. */
-import type { ComponentSpec, Specification } from "#properties/harness/spec/shape.ts"
+import type { ComponentSpec, Specification } from "#harness/spec/shape.ts"
 import {
   chartsPageOf, decisionsPageOf, fieldsPage, hasTopicPages, invariantsPage, type Links, manualPage, pageOf
-} from "#properties/harness/spec/site/links.ts"
-import { bullets, type Content, html, type Markup } from "#properties/harness/spec/site/markup.ts"
+} from "#harness/spec/site/links.ts"
+import { bullets, type Content, html, type Markup } from "#harness/spec/site/markup.ts"
 
 export interface Section {
   readonly id: string

@@ -1,11 +1,11 @@
 /** The sections of a component's page that teach: how it works, a worked case, and the command that checks it. */
-import { checkedWith } from "#properties/harness/spec/components.ts"
-import type { ComponentSpec, TopicSpec } from "#properties/harness/spec/shape.ts"
-import type { Section } from "#properties/harness/spec/site/frame.ts"
-import { anchors, type Links } from "#properties/harness/spec/site/links.ts"
-import { blocks, type Content, html, prose } from "#properties/harness/spec/site/markup.ts"
-import { stepsSection } from "#properties/harness/spec/site/steps-section.ts"
-import { workedCase } from "#properties/harness/spec/site/worked-case.ts"
+import { checkedWith } from "#harness/spec/components.ts"
+import type { ComponentSpec, TopicSpec } from "#harness/spec/shape.ts"
+import type { Section } from "#harness/spec/site/frame.ts"
+import { anchors, type Links } from "#harness/spec/site/links.ts"
+import { blocks, type Content, html, prose } from "#harness/spec/site/markup.ts"
+import { stepsSection } from "#harness/spec/site/steps-section.ts"
+import { workedCase } from "#harness/spec/site/worked-case.ts"
 
 const topicOf = ({ example, text, title }: TopicSpec): Content => [
   html`<h3>${title}</h3>`,

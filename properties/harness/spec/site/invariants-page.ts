@@ -1,8 +1,8 @@
 /** The page of all invariants, and the table in which a component's page shows its own. */
-import type { InvariantSpec } from "#properties/harness/spec/shape.ts"
-import { framed, permalink } from "#properties/harness/spec/site/frame.ts"
-import { anchors, type Links } from "#properties/harness/spec/site/links.ts"
-import { html, joined, type Markup, prose, related, sentence, table } from "#properties/harness/spec/site/markup.ts"
+import type { InvariantSpec } from "#harness/spec/shape.ts"
+import { framed, permalink } from "#harness/spec/site/frame.ts"
+import { anchors, type Links } from "#harness/spec/site/links.ts"
+import { html, joined, type Markup, prose, related, sentence, table } from "#harness/spec/site/markup.ts"
 
 const kinds: Readonly<Record<InvariantSpec["kind"], string>> =
   { safety: "Safety", liveness: "Liveness", none: "Not guaranteed" }

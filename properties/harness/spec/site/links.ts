@@ -1,10 +1,10 @@
 /** The addresses of the site's pages and anchors, and the links between the parts of the specification. */
-import { linkOfStep } from "#properties/harness/engine/report/requirement-rows.ts"
-import { chartOfPrograms, componentOfPrograms } from "#properties/harness/spec/programs.ts"
+import { linkOfStep } from "#harness/report/requirement-rows.ts"
+import { chartOfPrograms, componentOfPrograms } from "#harness/spec/programs.ts"
 import type {
   CaseSpec, ChartSpec, ComponentSpec, EventSpec, LimitSpec, PropertySpec, Specification
-} from "#properties/harness/spec/shape.ts"
-import { type Content, html, type Markup } from "#properties/harness/spec/site/markup.ts"
+} from "#harness/spec/shape.ts"
+import { type Content, html, type Markup } from "#harness/spec/site/markup.ts"
 
 export const pageOf = (component: string): string => `components/${component}.html`
 export const casesPageOf = (component: string): string => `cases/${component}.html`

@@ -1,5 +1,5 @@
 /** Builds HTML from templates. Every interpolated string is escaped, so text never becomes markup. */
-import { escapeHtml } from "#properties/harness/engine/pages/html.ts"
+import { escapeHtml } from "#harness/report/pages/html.ts"
 
 export interface Markup { readonly markup: string }
 export type Content = Markup | string | number | false | undefined | ReadonlyArray<Content>

@@ -1,6 +1,6 @@
 /** Says the resources and the patterns of a case in words. */
 import { isResource, kinds } from "#model/kinds.ts"
-import { count } from "#properties/harness/engine/counts.ts"
+import { count } from "#harness/counts.ts"
 
 /** "ReplicaSet" for one of "replicasets". A resource of the outcomes alone, such as "traffic", has no kind. */
 export const kindText = (resource: string, amount: number = 1): string => {

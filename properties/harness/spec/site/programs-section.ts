@@ -1,9 +1,9 @@
 /** The section about the programs of simulated containers. */
-import { chartOfPrograms, componentOfPrograms } from "#properties/harness/spec/programs.ts"
-import { termTable } from "#properties/harness/spec/site/chart-section.ts"
-import type { Section } from "#properties/harness/spec/site/frame.ts"
-import type { Links } from "#properties/harness/spec/site/links.ts"
-import { html } from "#properties/harness/spec/site/markup.ts"
+import { chartOfPrograms, componentOfPrograms } from "#harness/spec/programs.ts"
+import { termTable } from "#harness/spec/site/chart-section.ts"
+import type { Section } from "#harness/spec/site/frame.ts"
+import type { Links } from "#harness/spec/site/links.ts"
+import { html } from "#harness/spec/site/markup.ts"
 
 export const programsSections = (links: Links, component: string): ReadonlyArray<Section> => {
   if (component !== componentOfPrograms) return []

@@ -1,10 +1,10 @@
 /** The numbered requirements of one step, each with what checks it. */
-import { plural } from "#properties/harness/engine/counts.ts"
-import type { RequirementSpec } from "#properties/harness/spec/shape.ts"
-import { permalink } from "#properties/harness/spec/site/frame.ts"
-import { anchors, type Links } from "#properties/harness/spec/site/links.ts"
-import { blocks, type Content, html, joined, type Markup, prose } from "#properties/harness/spec/site/markup.ts"
-import { withLinks } from "#properties/harness/spec/site/term-links.ts"
+import { plural } from "#harness/counts.ts"
+import type { RequirementSpec } from "#harness/spec/shape.ts"
+import { permalink } from "#harness/spec/site/frame.ts"
+import { anchors, type Links } from "#harness/spec/site/links.ts"
+import { blocks, type Content, html, joined, type Markup, prose } from "#harness/spec/site/markup.ts"
+import { withLinks } from "#harness/spec/site/term-links.ts"
 
 const checksOf = (links: Links, component: string, requirement: RequirementSpec): Content => {
   const { cases, conditions, id, properties, transitions, unchecked, work } = requirement

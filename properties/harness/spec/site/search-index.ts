@@ -1,10 +1,8 @@
 /** The entries that the site's search finds. */
-import { chartOfPrograms, componentOfPrograms } from "#properties/harness/spec/programs.ts"
-import { linkOfStep } from "#properties/harness/engine/report/requirement-rows.ts"
-import type { DecisionSpec, Specification } from "#properties/harness/spec/shape.ts"
-import {
-  anchors, type Catalogue, decisionsPageOf, invariantsPage, pageOf
-} from "#properties/harness/spec/site/links.ts"
+import { chartOfPrograms, componentOfPrograms } from "#harness/spec/programs.ts"
+import { linkOfStep } from "#harness/report/requirement-rows.ts"
+import type { DecisionSpec, Specification } from "#harness/spec/shape.ts"
+import { anchors, type Catalogue, decisionsPageOf, invariantsPage, pageOf } from "#harness/spec/site/links.ts"
 import type { SearchEntry } from "#traces/page-data/site.ts"
 
 const entry = (kind: SearchEntry["kind"], name: string, owner: string, text: string, url: string): SearchEntry =>

@@ -1,16 +1,8 @@
 /** The section with the suite of a component that only answers requests. */
-import type { ServerCaseSpec, ServerSuiteSpec } from "#properties/harness/spec/shape.ts"
-import { permalink, type Section } from "#properties/harness/spec/site/frame.ts"
-import { anchors, dataFiles, type Links } from "#properties/harness/spec/site/links.ts"
-import {
-  bullets,
-  type Content,
-  html,
-  type Markup,
-  prose,
-  related,
-  sentence
-} from "#properties/harness/spec/site/markup.ts"
+import type { ServerCaseSpec, ServerSuiteSpec } from "#harness/spec/shape.ts"
+import { permalink, type Section } from "#harness/spec/site/frame.ts"
+import { anchors, dataFiles, type Links } from "#harness/spec/site/links.ts"
+import { bullets, type Content, html, type Markup, prose, related, sentence } from "#harness/spec/site/markup.ts"
 
 const caseHtml = (links: Links, { does, id, name, requirements, since }: ServerCaseSpec): Markup => {
   const anchor = anchors.serverCase(id)

@@ -1,8 +1,8 @@
 /** How the rules of every component are applied, so that no component's page repeats it. */
 import { viewLag_ms } from "#properties/framework/history/bounds.ts"
-import { type Links, pageOf } from "#properties/harness/spec/site/links.ts"
-import { facts, html, type Markup, prose } from "#properties/harness/spec/site/markup.ts"
-import { unwrapped } from "#properties/harness/spec/text.ts"
+import { type Links, pageOf } from "#harness/spec/site/links.ts"
+import { facts, html, type Markup, prose } from "#harness/spec/site/markup.ts"
+import { unwrapped } from "#harness/spec/text.ts"
 
 const texts: Readonly<Record<string, string>> = {
   "Sync and view": `A component decides about one object at a time, its subject. Such a step is a sync, or a scheduling

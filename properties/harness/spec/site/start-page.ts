@@ -1,18 +1,11 @@
 /** The start page: an example, what is specified for each component, how to read a chart, and the data files. */
-import type { ComponentSpec } from "#properties/harness/spec/shape.ts"
-import { firstExample } from "#properties/harness/spec/site/first-example.ts"
-import { framed, groupsOf } from "#properties/harness/spec/site/frame.ts"
-import {
-  anchors,
-  dataFiles,
-  invariantsPage,
-  type Links,
-  pageOf,
-  shortName
-} from "#properties/harness/spec/site/links.ts"
-import { facts, html, joined, type Markup, prose, table } from "#properties/harness/spec/site/markup.ts"
-import { sharedSection } from "#properties/harness/spec/site/shared-section.ts"
-import { stepList } from "#properties/harness/spec/site/steps-section.ts"
+import type { ComponentSpec } from "#harness/spec/shape.ts"
+import { firstExample } from "#harness/spec/site/first-example.ts"
+import { framed, groupsOf } from "#harness/spec/site/frame.ts"
+import { anchors, dataFiles, invariantsPage, type Links, pageOf, shortName } from "#harness/spec/site/links.ts"
+import { facts, html, joined, type Markup, prose, table } from "#harness/spec/site/markup.ts"
+import { sharedSection } from "#harness/spec/site/shared-section.ts"
+import { stepList } from "#harness/spec/site/steps-section.ts"
 
 const example = "leader-election.elector"
 

@@ -2,10 +2,10 @@
 import { Schema } from "effect"
 import { charts } from "#model/cluster.ts"
 import { Event } from "#model/events.ts"
-import { compile, type Instance } from "#properties/harness/engine/check/conformance/compile.ts"
-import { changesOf, reasonOf } from "#properties/harness/engine/check/conformance/failure-message.ts"
-import type { ChartVectors } from "#properties/harness/spec/chart-vectors.ts"
-import { examplesAt } from "#properties/harness/spec/site/examples.ts"
+import { compile, type Instance } from "#harness/checks/conformance/compile.ts"
+import { changesOf, reasonOf } from "#harness/checks/conformance/failure-message.ts"
+import type { ChartVectors } from "#harness/spec/chart-vectors.ts"
+import { examplesAt } from "#harness/spec/site/examples.ts"
 import type { Offer, Outcome, PlayableVector, Position, SteppedChart } from "#traces/page-data/site.ts"
 
 const schemas = new Map<unknown, Schema.Codec<unknown>>(

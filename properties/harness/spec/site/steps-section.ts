@@ -1,22 +1,14 @@
 /** The numbered steps of a component, or those that all components share. */
 import { stepsByComponent } from "#model/steps.ts"
 import { isPart } from "#model/steps/citations.ts"
-import { plural } from "#properties/harness/engine/counts.ts"
-import { checkedWith } from "#properties/harness/spec/components.ts"
-import type { CaseSpec, NumberedStepSpec, RequirementSpec, ServerCaseSpec } from "#properties/harness/spec/shape.ts"
-import { permalink, type Section } from "#properties/harness/spec/site/frame.ts"
-import { anchors, dataFiles, type Links } from "#properties/harness/spec/site/links.ts"
-import {
-  blocks,
-  bullets,
-  type Content,
-  html,
-  joined,
-  type Markup,
-  prose
-} from "#properties/harness/spec/site/markup.ts"
-import { requirementList } from "#properties/harness/spec/site/requirement-list.ts"
-import { withLinks } from "#properties/harness/spec/site/term-links.ts"
+import { plural } from "#harness/counts.ts"
+import { checkedWith } from "#harness/spec/components.ts"
+import type { CaseSpec, NumberedStepSpec, RequirementSpec, ServerCaseSpec } from "#harness/spec/shape.ts"
+import { permalink, type Section } from "#harness/spec/site/frame.ts"
+import { anchors, dataFiles, type Links } from "#harness/spec/site/links.ts"
+import { blocks, bullets, type Content, html, joined, type Markup, prose } from "#harness/spec/site/markup.ts"
+import { requirementList } from "#harness/spec/site/requirement-list.ts"
+import { withLinks } from "#harness/spec/site/term-links.ts"
 
 type Citing = CaseSpec | ServerCaseSpec
 

@@ -2,9 +2,9 @@
 import { stepsByComponent } from "#model/steps.ts"
 import { allSteps } from "#model/steps/citations.ts"
 import { allRequirements } from "#model/steps/requirements.ts"
-import { pageOfSteps } from "#properties/harness/engine/report/requirement-rows.ts"
-import { anchors, type Links } from "#properties/harness/spec/site/links.ts"
-import { type Content, html, type Markup } from "#properties/harness/spec/site/markup.ts"
+import { pageOfSteps } from "#harness/report/requirement-rows.ts"
+import { anchors, type Links } from "#harness/spec/site/links.ts"
+import { type Content, html, type Markup } from "#harness/spec/site/markup.ts"
 
 /** By term: the component that defines it for this text. */
 const ownersOfTerms = (component: string, text: string): ReadonlyMap<string, string> => {

@@ -1,19 +1,11 @@
 /** One case of a component's suite as a story: given, when, then. */
 import { stringify } from "yaml"
-import { plural } from "#properties/harness/engine/report/terminal.ts"
-import { checkedWith } from "#properties/harness/spec/components.ts"
-import type { CaseSpec, JsonObject } from "#properties/harness/spec/shape.ts"
-import { casesPageOf, type Links } from "#properties/harness/spec/site/links.ts"
-import {
-  bullets,
-  type Content,
-  facts,
-  html,
-  type Markup,
-  prose,
-  sentence
-} from "#properties/harness/spec/site/markup.ts"
-import { clausesOf, kindText } from "#properties/harness/spec/site/plain-words.ts"
+import { plural } from "#harness/report/terminal.ts"
+import { checkedWith } from "#harness/spec/components.ts"
+import type { CaseSpec, JsonObject } from "#harness/spec/shape.ts"
+import { casesPageOf, type Links } from "#harness/spec/site/links.ts"
+import { bullets, type Content, facts, html, type Markup, prose, sentence } from "#harness/spec/site/markup.ts"
+import { clausesOf, kindText } from "#harness/spec/site/plain-words.ts"
 
 /** Most objects occur in many cases, and writing YAML is slow. */
 const yamlByJson = new Map<string, string>()

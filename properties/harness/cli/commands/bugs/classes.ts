@@ -2,12 +2,12 @@
  * plimsoll bugs --classes: plants one defect of each of Sieve's classes in each controller, and reports whether random
  * runs find it, through which property, and how soon. Nothing is shrunk.
  */
-import { saveClassRow } from "#properties/harness/cli/commands/bugs/tables.ts"
-import { judging } from "#properties/harness/engine/mode/checks.ts"
-import { BadInput } from "#properties/harness/engine/report/outcome.ts"
-import { coloured, plural } from "#properties/harness/engine/report/terminal.ts"
-import { weightsFor, type Defect, defects } from "#properties/harness/engine/bugs/sieve.ts"
-import { firstViolation } from "#properties/harness/dev/strength/bug-search.ts"
+import { saveClassRow } from "#harness/cli/commands/bugs/tables.ts"
+import { judging } from "#harness/options/checks.ts"
+import { BadInput } from "#harness/report/outcome.ts"
+import { coloured, plural } from "#harness/report/terminal.ts"
+import { weightsFor, type Defect, defects } from "#harness/bugs/sieve.ts"
+import { firstViolation } from "#harness/dev/strength/bug-search.ts"
 
 export interface ClassOptions {
   /** Names of controllers; undefined selects all. */

@@ -1,11 +1,11 @@
 /** plimsoll bugs --from-outside: lists the planted bugs that are still detected when their component has no journal. */
 import { setImmediate } from "node:timers/promises"
-import { plantedInputs } from "#properties/harness/cli/commands/regressions.ts"
-import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { BadInput } from "#properties/harness/engine/report/outcome.ts"
-import { plural } from "#properties/harness/engine/report/terminal.ts"
-import type { Bug } from "#properties/harness/engine/bugs/bug.ts"
-import { componentOf, detectFromOutside } from "#properties/harness/dev/strength/from-outside.ts"
+import { plantedInputs } from "#harness/cli/commands/regressions.ts"
+import { decodeRunInput } from "#harness/generate/run-input.ts"
+import { BadInput } from "#harness/report/outcome.ts"
+import { plural } from "#harness/report/terminal.ts"
+import type { Bug } from "#harness/bugs/bug.ts"
+import { componentOf, detectFromOutside } from "#harness/dev/strength/from-outside.ts"
 
 interface Row {
   readonly bug: string

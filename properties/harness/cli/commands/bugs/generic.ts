@@ -1,12 +1,12 @@
 /** plimsoll bugs --generic: the table of generic defects by component, and which of them its suite catches. */
 import { setImmediate } from "node:timers/promises"
 import { specifiedName } from "#model/controllers/names.ts"
-import { type Cell, SuiteMeasurement } from "#properties/harness/dev/strength/suites/generic-defects.ts"
-import { nameOfDefect } from "#properties/harness/engine/bugs/generic-defects/defect.ts"
-import { isNameOf } from "#properties/harness/engine/component-aliases.ts"
-import { BadInput } from "#properties/harness/engine/report/outcome.ts"
-import { suites } from "#properties/harness/cases/suites.ts"
-import type { Suite } from "#properties/harness/cases/case.ts"
+import { type Cell, SuiteMeasurement } from "#harness/dev/strength/suites/generic-defects.ts"
+import { nameOfDefect } from "#harness/bugs/generic-defects/defect.ts"
+import { isNameOf } from "#harness/component-aliases.ts"
+import { BadInput } from "#harness/report/outcome.ts"
+import { suites } from "#properties/cases/suites.ts"
+import type { Suite } from "#properties/cases/case.ts"
 
 interface Options {
   readonly only: ReadonlyArray<string> | undefined

@@ -1,14 +1,14 @@
 /** The modes of plimsoll bugs that work on the catalogue of planted bugs: list them, or search for them and report. */
-import { idOf, saveBugRow, unexpected } from "#properties/harness/cli/commands/bugs/tables.ts"
+import { idOf, saveBugRow, unexpected } from "#harness/cli/commands/bugs/tables.ts"
 import {
   type Catch, searchEach, type BugSearchOptions, searchCombined
-} from "#properties/harness/cli/commands/bugs/search-workers.ts"
-import { BadInput, probeDirectory } from "#properties/harness/engine/report/outcome.ts"
-import type { Size } from "#properties/harness/engine/campaign/mode/finding.ts"
-import { coloured, plural } from "#properties/harness/engine/report/terminal.ts"
-import type { Row } from "#properties/harness/cli/commands/bugs/track-record.ts"
-import { type Bug, mechanismText } from "#properties/harness/engine/bugs/bug.ts"
-import { bugs } from "#properties/harness/engine/bugs/catalogue.ts"
+} from "#harness/cli/commands/bugs/search-workers.ts"
+import { BadInput, probeDirectory } from "#harness/report/outcome.ts"
+import type { Size } from "#harness/counterexample/finding.ts"
+import { coloured, plural } from "#harness/report/terminal.ts"
+import type { Row } from "#harness/cli/commands/bugs/track-record.ts"
+import { type Bug, mechanismText } from "#harness/bugs/bug.ts"
+import { bugs } from "#harness/bugs/catalogue.ts"
 
 /** Returns the bugs with these ids, in any letter case; undefined selects all. */
 export const selectedBugs = (only: ReadonlyArray<string> | undefined): ReadonlyArray<Bug> => {

@@ -3,10 +3,10 @@
  * stopped. A run with a violation is repeated without the bug, to detect false alarms.
  */
 import { Effect } from "effect"
-import { describeExit, type ExitStatus } from "#properties/harness/engine/processes/child.ts"
-import { pool } from "#properties/harness/engine/processes/pool.ts"
-import { whenAborted } from "#properties/harness/engine/processes/signals.ts"
-import { sendToParent, wasInterrupted, workerProcess } from "#properties/harness/engine/processes/worker.ts"
+import { describeExit, type ExitStatus } from "#harness/processes/child.ts"
+import { pool } from "#harness/processes/pool.ts"
+import { whenAborted } from "#harness/processes/signals.ts"
+import { sendToParent, wasInterrupted, workerProcess } from "#harness/processes/worker.ts"
 import {
   type Alarm,
   alarms,
@@ -16,15 +16,15 @@ import {
   shrunk,
   type Share,
   type SideEffect
-} from "#properties/harness/dev/strength/bug-search.ts"
-import type { Bug } from "#properties/harness/engine/bugs/bug.ts"
-import { judging, record } from "#properties/harness/engine/mode/checks.ts"
-import { wholeCorpus } from "#properties/harness/engine/generators/corpus.ts"
-import type { CampaignOptions } from "#properties/harness/engine/campaign.ts"
-import { writeText } from "#properties/harness/engine/report/outcome.ts"
+} from "#harness/dev/strength/bug-search.ts"
+import type { Bug } from "#harness/bugs/bug.ts"
+import { judging, record } from "#harness/options/checks.ts"
+import { wholeCorpus } from "#harness/generate/corpus.ts"
+import type { CampaignOptions } from "#harness/search/campaign.ts"
+import { writeText } from "#harness/report/outcome.ts"
 import { encodeRegression, regressionFormat } from "#traces/regression.ts"
-import { sizeOf, type Size } from "#properties/harness/engine/campaign/mode/finding.ts"
-import type { Broken } from "#properties/harness/engine/run.ts"
+import { sizeOf, type Size } from "#harness/counterexample/finding.ts"
+import type { Broken } from "#harness/run.ts"
 
 export interface BugSearchOptions {
   readonly seed: number

@@ -1,14 +1,14 @@
 /** The three tables of a record such as traces/bugs/README.md: planted bugs, Sieve's classes and regressions. */
 import { basename, dirname, relative, resolve, sep } from "node:path"
-import { editFile } from "#properties/harness/cli/commands/edit-file.ts"
-import { regressions } from "#properties/harness/cli/commands/regressions.ts"
-import { keyOf, type Row, rowsIn, type Section, withRows } from "#properties/harness/cli/commands/bugs/track-record.ts"
-import { decodeRunInput, sizeOf } from "#properties/harness/engine/generators/run-input.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { type Bug, mechanismText } from "#properties/harness/engine/bugs/bug.ts"
-import { bugs } from "#properties/harness/engine/bugs/catalogue.ts"
-import { type Defect, defects } from "#properties/harness/engine/bugs/sieve.ts"
-import { storedId } from "#properties/harness/engine/check/stored-id.ts"
+import { editFile } from "#harness/cli/commands/edit-file.ts"
+import { regressions } from "#harness/cli/commands/regressions.ts"
+import { keyOf, type Row, rowsIn, type Section, withRows } from "#harness/cli/commands/bugs/track-record.ts"
+import { decodeRunInput, sizeOf } from "#harness/generate/run-input.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { type Bug, mechanismText } from "#harness/bugs/bug.ts"
+import { bugs } from "#harness/bugs/catalogue.ts"
+import { type Defect, defects } from "#harness/bugs/sieve.ts"
+import { storedId } from "#harness/checks/stored-id.ts"
 import type { Regression } from "#traces/regression.ts"
 
 /** The id of the property that an earlier release named by this sentence. Any other text is returned as it is. */

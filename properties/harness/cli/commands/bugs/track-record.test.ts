@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { rowsIn, type Section, withRows } from "#properties/harness/cli/commands/bugs/track-record.ts"
+import { rowsIn, type Section, withRows } from "#harness/cli/commands/bugs/track-record.ts"
 
 const bugs: Section = { name: "bugs", intro: "Bugs.", heads: ["bug", "runs"], keyed: 1, keys: ["A", "B", "C"] }
 const classes: Section = {

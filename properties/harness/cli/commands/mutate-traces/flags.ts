@@ -1,6 +1,6 @@
 /** The flags of `plimsoll mutate-traces`. */
 import { Flag } from "effect/cli"
-import { defaulted, json, type Values } from "#properties/harness/cli/commands/flags.ts"
+import { defaulted, json, type Values } from "#harness/cli/commands/flags.ts"
 
 export const flags = {
   seed: defaulted(Flag.Int("seed"), 1, "Seed for generating runs and choosing mutants"),

@@ -1,17 +1,15 @@
 /** Trace mutation testing on recordings of real clusters. */
 import { Chance } from "#impl/sim/draws.ts"
 import { charts } from "#model/cluster.ts"
-import { properties } from "#properties/all.ts"
-import { recordedOnly } from "#properties/recorded-only.ts"
-import { BadInput, exitCodes, readText } from "#properties/harness/engine/report/outcome.ts"
-import type { TeethFlags } from "#properties/harness/cli/commands/mutate-traces/flags.ts"
-import { percent } from "#properties/harness/engine/report/terminal.ts"
-import { recordsIn } from "#properties/harness/engine/files/records.ts"
-import { fileKindOf } from "#properties/harness/engine/files/file-kind.ts"
-import {
-  type RecordedResult, mutationTestRecordings
-} from "#properties/harness/dev/strength/trace-mutation/recorded.ts"
-import type { Recorded } from "#properties/harness/dev/strength/trace-mutation/recorded-history.ts"
+import { properties } from "#properties/kubernetes/all.ts"
+import { recordedOnly } from "#properties/kubernetes/recorded-only.ts"
+import { BadInput, exitCodes, readText } from "#harness/report/outcome.ts"
+import type { TeethFlags } from "#harness/cli/commands/mutate-traces/flags.ts"
+import { percent } from "#harness/report/terminal.ts"
+import { recordsIn } from "#harness/files/records.ts"
+import { fileKindOf } from "#harness/files/file-kind.ts"
+import { type RecordedResult, mutationTestRecordings } from "#harness/dev/strength/trace-mutation/recorded.ts"
+import type { Recorded } from "#harness/dev/strength/trace-mutation/recorded-history.ts"
 
 const required = 0.95
 const requiredOfKind = 0.8

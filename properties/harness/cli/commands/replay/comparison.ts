@@ -1,10 +1,10 @@
 /** Prints how a replay compares with its trace, and gives the exit code. */
-import { outcomeText, type ReplayFlags, type Violation } from "#properties/harness/cli/commands/replay/rerun.ts"
-import type { StoredTrace } from "#properties/harness/engine/mode/stored.ts"
-import { exitCodes } from "#properties/harness/engine/report/outcome.ts"
-import { coloured, plural, row } from "#properties/harness/engine/report/terminal.ts"
-import type { RunResult } from "#properties/harness/engine/run.ts"
-import { simulatorVersion } from "#properties/harness/engine/run/simulator-version.ts"
+import { outcomeText, type ReplayFlags, type Violation } from "#harness/cli/commands/replay/rerun.ts"
+import type { StoredTrace } from "#harness/saved/stored.ts"
+import { exitCodes } from "#harness/report/outcome.ts"
+import { coloured, plural, row } from "#harness/report/terminal.ts"
+import type { RunResult } from "#harness/run.ts"
+import { simulatorVersion } from "#harness/run/simulator-version.ts"
 import type { Replay } from "#traces/replay.ts"
 
 const clip = (text = "(no such event)"): string => (text.length > 400 ? `${text.slice(0, 399)}…` : text)

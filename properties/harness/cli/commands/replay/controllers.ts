@@ -1,8 +1,8 @@
 /** Loads the TypeScript controllers that the input of a trace names. */
 import type { Hosted } from "#impl/controller/custom.ts"
 import { type Controller, defineController } from "#impl/controller/custom/definition.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
-import { loadUserModule } from "#properties/harness/engine/mode/user-module.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { loadUserModule } from "#harness/options/user-module.ts"
 
 const isController = (value: unknown): value is Controller =>
   typeof value === "object" && value !== null && "name" in value && "reconcile" in value

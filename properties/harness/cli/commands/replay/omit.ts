@@ -10,16 +10,16 @@ import {
   type ReplayFlags,
   rerunForVerdict,
   type Source
-} from "#properties/harness/cli/commands/replay/rerun.ts"
-import { actionText, stepsIn, timedStepText } from "#properties/harness/engine/explain/steps.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import type { Recorded } from "#properties/harness/engine/mode/checks.ts"
-import { runInputOf, type SavedInput, type StoredTrace, traceIn } from "#properties/harness/engine/mode/stored.ts"
-import { namesIn } from "#properties/harness/engine/report/explanation.ts"
-import { BadInput, exitCodes, probeFile, writeText } from "#properties/harness/engine/report/outcome.ts"
-import { withoutSecretValues } from "#properties/harness/engine/report/secret-values.ts"
-import { coloured, row } from "#properties/harness/engine/report/terminal.ts"
-import { knownSecrets } from "#properties/harness/engine/secrets/known-secrets.ts"
+} from "#harness/cli/commands/replay/rerun.ts"
+import { actionText, stepsIn, timedStepText } from "#harness/explain/steps.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import type { Recorded } from "#harness/options/checks.ts"
+import { runInputOf, type SavedInput, type StoredTrace, traceIn } from "#harness/saved/stored.ts"
+import { namesIn } from "#harness/report/explanation.ts"
+import { BadInput, exitCodes, probeFile, writeText } from "#harness/report/outcome.ts"
+import { withoutSecretValues } from "#harness/report/secret-values.ts"
+import { coloured, row } from "#harness/report/terminal.ts"
+import { knownSecrets } from "#harness/secrets/known-secrets.ts"
 import { type Divergence, firstDifferentEvent, firstDifferentWrite } from "#traces/divergence.ts"
 import { explainedRows } from "#traces/timeline.ts"
 

@@ -1,9 +1,9 @@
 /** Names the command that tests what a replay cannot: an external process, or manifests that have changed. */
 import { existsSync, statSync } from "node:fs"
-import type { StoredTrace } from "#properties/harness/engine/mode/stored.ts"
-import { commandText } from "#properties/harness/engine/report/command-text.ts"
-import { row } from "#properties/harness/engine/report/terminal.ts"
-import { shellWord } from "#properties/harness/engine/shell-word.ts"
+import type { StoredTrace } from "#harness/saved/stored.ts"
+import { commandText } from "#harness/report/command-text.ts"
+import { row } from "#harness/report/terminal.ts"
+import { shellWord } from "#harness/shell-word.ts"
 import { repeatedFiles } from "#traces/format.ts"
 
 /** Every mode writes a counterexample's scenario beside its trace. */

@@ -1,5 +1,5 @@
 /** `show --why` on the trace of a user's design. */
-import { row } from "#properties/harness/engine/report/terminal.ts"
+import { row } from "#harness/report/terminal.ts"
 import type { Header } from "#traces/format.ts"
 
 /** The steps of the counterexample, each with what its controller had in its caches. */

@@ -1,19 +1,19 @@
 /** Reads the file of `show`: a trace of Plimsoll's own, or anything else that `judge` reads. */
 import { statSync } from "node:fs"
-import type { Bounds } from "#properties/harness/judge/check/excerpts.ts"
-import { completeTrace } from "#properties/harness/judge/complete-trace.ts"
-import { damagedText } from "#properties/harness/judge/read/damage.ts"
-import type { Timeline } from "#properties/harness/engine/explain/moment.ts"
-import { readTrace, type StoredTrace } from "#properties/harness/engine/mode/stored.ts"
-import { BadInput, nameOf } from "#properties/harness/engine/files/bad-input.ts"
-import { fileKindOf } from "#properties/harness/engine/files/file-kind.ts"
-import { openInput } from "#properties/harness/engine/files/input.ts"
-import { findFiles } from "#properties/harness/engine/files/paths.ts"
-import { readText } from "#properties/harness/engine/files/text.ts"
-import { plural, sumOf } from "#properties/harness/engine/counts.ts"
+import type { Bounds } from "#harness/modes/judge/check/excerpts.ts"
+import { completeTrace } from "#harness/modes/judge/complete-trace.ts"
+import { damagedText } from "#harness/recordings/read/damage.ts"
+import type { Timeline } from "#harness/explain/moment.ts"
+import { readTrace, type StoredTrace } from "#harness/saved/stored.ts"
+import { BadInput, nameOf } from "#harness/files/bad-input.ts"
+import { fileKindOf } from "#harness/files/file-kind.ts"
+import { openInput } from "#harness/files/input.ts"
+import { findFiles } from "#harness/files/paths.ts"
+import { readText } from "#harness/files/text.ts"
+import { plural, sumOf } from "#harness/counts.ts"
 import { omitsEvents } from "#traces/format.ts"
-import { readingProgress } from "#properties/harness/judge/read/progress.ts"
-import { Progress } from "#properties/harness/engine/report/progress.ts"
+import { readingProgress } from "#harness/recordings/read/progress.ts"
+import { Progress } from "#harness/report/progress.ts"
 
 export interface Shown extends StoredTrace, Pick<Timeline, "isSnapshot" | "segments"> {
   /** How the events differ from the file's. */
@@ -37,7 +37,7 @@ const isOwnTrace = async (file: string): Promise<boolean> => {
 const readOwnTrace = async (file: string): Promise<Shown> => {
   const trace = readTrace(file)
   if (!omitsEvents(trace.header)) return trace
-  const { withEvents } = await import("#properties/harness/engine/mode/input-trace.ts")
+  const { withEvents } = await import("#harness/saved/input-trace.ts")
   return { ...withEvents(trace, file), notes: ["The file omits its events, so the simulator has computed them."] }
 }
 
@@ -47,13 +47,13 @@ export const readShown = async (
 ): Promise<Shown> => {
   if (await isOwnTrace(file)) return readOwnTrace(file)
   const [{ judgeInput }, { firstViolations, isSnapshotInput, readJudgedTraces }] = await Promise.all([
-    import("#properties/harness/judge/check.ts"), import("#properties/harness/judge/judged-traces.ts")])
+    import("#harness/modes/judge/check.ts"), import("#harness/modes/judge/judged-traces.ts")])
   const progress = new Progress()
   const options = { keepsPipes: true, completeTrace, covers, keepsContents, onProgress: readingProgress(progress) }
   const judgement = await judgeInput([file], options).finally(() => progress.clear())
   const { header, judged } = judgement
   if (judged.lines === 0 && header === undefined) {
-    const { conclusionOf } = await import("#properties/harness/judge/evidence.ts")
+    const { conclusionOf } = await import("#harness/modes/judge/evidence.ts")
     throw new BadInput({ message: `${nameOf(file)} has no event to show: ${conclusionOf(judged).sentence}` })
   }
   const isSnapshot = isSnapshotInput(judged)

@@ -1,7 +1,7 @@
 /** Finds the object that `show --object` names. */
 import type { Line } from "#model/events.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
-import { BadInput } from "#properties/harness/engine/files/bad-input.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
 import { type NamedObject, objectsIn } from "#traces/mentions.ts"
 
 const listed_max = 8

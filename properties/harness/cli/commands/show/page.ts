@@ -1,10 +1,10 @@
 /** Runs `plimsoll show --html`. */
 import { statSync } from "node:fs"
-import { BadInput } from "#properties/harness/engine/report/outcome.ts"
-import { writeTracePage } from "#properties/harness/engine/report/pages.ts"
-import { row } from "#properties/harness/engine/report/terminal.ts"
-import type { ShownTrace } from "#properties/harness/engine/pages/trace-page.ts"
-import { keepContentsInPages } from "#properties/harness/engine/report/page-contents.ts"
+import { BadInput } from "#harness/report/outcome.ts"
+import { writeTracePage } from "#harness/report/pages.ts"
+import { row } from "#harness/report/terminal.ts"
+import type { ShownTrace } from "#harness/report/pages/trace-page.ts"
+import { keepContentsInPages } from "#harness/report/page-contents.ts"
 
 const statusOf = (file: string) => {
   try {

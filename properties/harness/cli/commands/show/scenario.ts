@@ -1,11 +1,11 @@
 /** `show --scenario`: saves a served session as a scenario. */
 import { existsSync } from "node:fs"
-import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
-import type { StoredTrace } from "#properties/harness/engine/mode/stored.ts"
-import { commandText } from "#properties/harness/engine/report/command-text.ts"
-import { BadInput, writeText } from "#properties/harness/engine/report/outcome.ts"
-import { row } from "#properties/harness/engine/report/terminal.ts"
-import { InputStandIns } from "#properties/harness/engine/run/input-stand-ins.ts"
+import { decodeRunInput } from "#harness/generate/run-input.ts"
+import type { StoredTrace } from "#harness/saved/stored.ts"
+import { commandText } from "#harness/report/command-text.ts"
+import { BadInput, writeText } from "#harness/report/outcome.ts"
+import { row } from "#harness/report/terminal.ts"
+import { InputStandIns } from "#harness/run/input-stand-ins.ts"
 
 /** The file is private, as the session's trace is. Resolves to the exit code. Rejects with BadInput. */
 export const saveScenario = async (
@@ -13,7 +13,7 @@ export const saveScenario = async (
   file: string,
   { json: isJson, secretValues = false }: { readonly json: boolean; readonly secretValues?: boolean }
 ): Promise<number> => {
-  const { sessionScenarioText } = await import("#properties/harness/serve/session-scenario.ts")
+  const { sessionScenarioText } = await import("#harness/modes/serve/session-scenario.ts")
   if (header.input === undefined) throw new BadInput({ message: "--scenario needs the trace of plimsoll serve" })
   if (existsSync(file)) throw new BadInput({ message: `${file} exists; name a new file with --scenario` })
   const written = secretValues ? lines : new InputStandIns().inSecrets(lines)

@@ -1,11 +1,11 @@
 /** The text of `show --why` on a snapshot. */
 import { keyOfRef, type ObjectRef, refText } from "#properties/framework/object-ref.ts"
-import { chainLines } from "#properties/harness/engine/explain/link.ts"
-import type { Timeline } from "#properties/harness/engine/explain/moment.ts"
-import type { RootCause, Stuck } from "#properties/harness/engine/explain/stuck.ts"
-import { plural, row } from "#properties/harness/engine/report/terminal.ts"
-import { displayName } from "#properties/harness/judge/read/resource.ts"
-import { listedNamespacesText } from "#properties/harness/judge/read/whole-lists.ts"
+import { chainLines } from "#harness/explain/link.ts"
+import type { Timeline } from "#harness/explain/moment.ts"
+import type { RootCause, Stuck } from "#harness/explain/stuck.ts"
+import { plural, row } from "#harness/report/terminal.ts"
+import { displayName } from "#harness/recordings/read/resource.ts"
+import { listedNamespacesText } from "#harness/recordings/read/whole-lists.ts"
 
 const listLength_max = 104
 

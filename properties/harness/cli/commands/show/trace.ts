@@ -1,27 +1,27 @@
 /** Runs `show`, and prints a trace as a timeline: all of it, or the explanation of a violation or an object. */
 import type { Line } from "#model/events.ts"
-import { explanationText, namesIn } from "#properties/harness/engine/report/explanation.ts"
-import { atLeast } from "#properties/harness/cli/commands/flags.ts"
-import { BadInput } from "#properties/harness/engine/report/outcome.ts"
-import { checkFormat, type ExportFlags, showAs } from "#properties/harness/cli/commands/show/export.ts"
-import { designText } from "#properties/harness/cli/commands/show/design.ts"
-import { saveScenario } from "#properties/harness/cli/commands/show/scenario.ts"
-import { showPage } from "#properties/harness/cli/commands/show/page.ts"
-import { readShown } from "#properties/harness/cli/commands/show/input.ts"
-import type { StoredTrace } from "#properties/harness/engine/mode/stored.ts"
-import { plural, row } from "#properties/harness/engine/report/terminal.ts"
-import { describeViolation, violationText } from "#properties/harness/engine/report/violation.ts"
-import { withoutSecretValues } from "#properties/harness/engine/report/secret-values.ts"
+import { explanationText, namesIn } from "#harness/report/explanation.ts"
+import { atLeast } from "#harness/cli/commands/flags.ts"
+import { BadInput } from "#harness/report/outcome.ts"
+import { checkFormat, type ExportFlags, showAs } from "#harness/cli/commands/show/export.ts"
+import { designText } from "#harness/cli/commands/show/design.ts"
+import { saveScenario } from "#harness/cli/commands/show/scenario.ts"
+import { showPage } from "#harness/cli/commands/show/page.ts"
+import { readShown } from "#harness/cli/commands/show/input.ts"
+import type { StoredTrace } from "#harness/saved/stored.ts"
+import { plural, row } from "#harness/report/terminal.ts"
+import { describeViolation, violationText } from "#harness/report/violation.ts"
+import { withoutSecretValues } from "#harness/report/secret-values.ts"
 import type { Names } from "#traces/names.ts"
 import { rows } from "#traces/timeline.ts"
-import { uidNamed } from "#properties/harness/cli/commands/show/object.ts"
-import { explainObject, explainTrace, type Explanation } from "#properties/harness/engine/explain.ts"
-import { harmIn } from "#properties/harness/engine/explain/harm.ts"
-import { chainLines } from "#properties/harness/engine/explain/link.ts"
-import { defaultMoment, momentOf } from "#properties/harness/engine/explain/moment.ts"
-import { stepsIn, timedStepText } from "#properties/harness/engine/explain/steps.ts"
-import { stuckInSnapshot } from "#properties/harness/engine/explain/subjects.ts"
-import { stuckText } from "#properties/harness/cli/commands/show/stuck.ts"
+import { uidNamed } from "#harness/cli/commands/show/object.ts"
+import { explainObject, explainTrace, type Explanation } from "#harness/explain.ts"
+import { harmIn } from "#harness/explain/harm.ts"
+import { chainLines } from "#harness/explain/link.ts"
+import { defaultMoment, momentOf } from "#harness/explain/moment.ts"
+import { stepsIn, timedStepText } from "#harness/explain/steps.ts"
+import { stuckInSnapshot } from "#harness/explain/subjects.ts"
+import { stuckText } from "#harness/cli/commands/show/stuck.ts"
 
 export interface ShowFlags {
   readonly file: string
@@ -102,7 +102,7 @@ export const show = async (flags: ShowFlags): Promise<number> => {
   if (flags.scenario !== undefined) return saveScenario(stored, flags.scenario, flags)
   const moment = flags.at === undefined ? defaultMoment(stored) : momentOf(flags.at, stored)
   if (flags.serve || command.length > 0) {
-    const { showCluster } = await import("#properties/harness/cli/commands/show/cluster.ts")
+    const { showCluster } = await import("#harness/cli/commands/show/cluster.ts")
     return showCluster(stored, moment, { command, json, view }, stored.notes ?? [])
   }
   const at = flags.at === undefined || flags.at === "violation" ? undefined : moment.seq

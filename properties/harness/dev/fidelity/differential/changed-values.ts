@@ -1,7 +1,7 @@
 /** The values that the differential test gives a field: absent, empty, at a boundary, or in any format of the API. */
 import * as fc from "fast-check"
 import { resolved } from "#model/objects/zero-values.ts"
-import { type FieldSchema, typeNameOf, validValue } from "#properties/harness/dev/fidelity/differential/valid-values.ts"
+import { type FieldSchema, typeNameOf, validValue } from "#harness/dev/fidelity/differential/valid-values.ts"
 
 const texts = [
   "a",

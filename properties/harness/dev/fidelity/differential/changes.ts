@@ -1,10 +1,10 @@
 /** Generates changes of one field of a valid object, by walking the published schemas. */
 import * as fc from "fast-check"
 import { resolved } from "#model/objects/zero-values.ts"
-import { changedValues } from "#properties/harness/dev/fidelity/differential/changed-values.ts"
-import { type Subject, subjects } from "#properties/harness/dev/fidelity/differential/subjects.ts"
-import { type FieldSchema, typeNameOf, validValue } from "#properties/harness/dev/fidelity/differential/valid-values.ts"
-import { drawValues } from "#properties/harness/engine/generators/draw-values.ts"
+import { changedValues } from "#harness/dev/fidelity/differential/changed-values.ts"
+import { type Subject, subjects } from "#harness/dev/fidelity/differential/subjects.ts"
+import { type FieldSchema, typeNameOf, validValue } from "#harness/dev/fidelity/differential/valid-values.ts"
+import { drawValues } from "#harness/generate/draw-values.ts"
 
 interface Step {
   readonly key: string | number

@@ -1,8 +1,8 @@
 /** Sends changes to an API server, and reduces its responses to what the differential test compares. */
 import type { Status } from "#model/objects/status.ts"
-import { applyChange, type Change } from "#properties/harness/dev/fidelity/differential/changes.ts"
-import { namespace, type Subject, subjects } from "#properties/harness/dev/fidelity/differential/subjects.ts"
-import type { Answered } from "#properties/harness/dev/fidelity/stepped-server.ts"
+import { applyChange, type Change } from "#harness/dev/fidelity/differential/changes.ts"
+import { namespace, type Subject, subjects } from "#harness/dev/fidelity/differential/subjects.ts"
+import type { Answered } from "#harness/dev/fidelity/stepped-server.ts"
 
 export type Send = (method: string, path: string, body?: object) => Promise<Answered>
 

@@ -1,6 +1,6 @@
 /** The valid objects of which the differential test changes one field. */
 import { builtInKind, locate } from "#model/kinds/catalogue.ts"
-import { claimSpec, container, labels, selector } from "#properties/harness/dev/fidelity/differential/valid-values.ts"
+import { claimSpec, container, labels, selector } from "#harness/dev/fidelity/differential/valid-values.ts"
 
 export const namespace = "differential"
 

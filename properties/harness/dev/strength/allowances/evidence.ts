@@ -1,12 +1,12 @@
 /** The allowances of the checks, and for each one the evidence that it is needed. evidence.tsv stores that. */
 import { readFileSync, writeFileSync } from "node:fs"
 import { omittedWakeUps } from "#model/scheduler/wake-ups.ts"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
-import { notModelled } from "#properties/harness/engine/check/unmodelled-fields.ts"
-import { foreignWrite } from "#properties/harness/engine/check/released-objects.ts"
-import { sourceNotes } from "#properties/harness/spec/source-notes.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { notModelled } from "#harness/checks/unmodelled-fields.ts"
+import { foreignWrite } from "#harness/checks/released-objects.ts"
+import { sourceNotes } from "#harness/spec/source-notes.ts"
 import { knownDefects } from "#properties/known-defects.ts"
-import { releaseDifferences } from "#properties/other-releases.ts"
+import { releaseDifferences } from "#properties/kubernetes/other-releases.ts"
 
 export interface Evidence {
   readonly allowance: string

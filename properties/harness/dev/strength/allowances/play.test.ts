@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
-import { allEvidence, isPlayed } from "#properties/harness/dev/strength/allowances/evidence.ts"
-import { isShown } from "#properties/harness/dev/strength/allowances/play.ts"
+import { allEvidence, isPlayed } from "#harness/dev/strength/allowances/evidence.ts"
+import { isShown } from "#harness/dev/strength/allowances/play.ts"
 
 const played = allEvidence().filter(isPlayed)
 

@@ -7,9 +7,9 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { Schema } from "effect"
-import { packageFile } from "#properties/harness/engine/package-files.ts"
+import { packageFile } from "#harness/package-files.ts"
 import { type Counters, countersName, instrument, type Instrumented, type Site }
-  from "#properties/harness/dev/strength/branch-coverage/instrument.ts"
+  from "#harness/dev/strength/branch-coverage/instrument.ts"
 
 const Counted = Schema.Struct({
   file: Schema.String, line: Schema.Number, within: Schema.String, text: Schema.String, hits: Schema.Number

@@ -1,6 +1,6 @@
 /** Presents a measurement of coverage: as one line, as a list of what was missed, and as a section of a page. */
-import type { Counted, Measurement } from "#properties/harness/dev/strength/branch-coverage/measurement.ts"
-import { groups, type Reason } from "#properties/harness/dev/strength/branch-coverage/reasons.ts"
+import type { Counted, Measurement } from "#harness/dev/strength/branch-coverage/measurement.ts"
+import { groups, type Reason } from "#harness/dev/strength/branch-coverage/reasons.ts"
 
 const isMissed = ({ hits }: Counted): boolean => hits === 0
 const number = (value: number): string => value.toLocaleString("en-US")

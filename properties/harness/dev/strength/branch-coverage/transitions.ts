@@ -2,9 +2,9 @@
 import { globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { charts } from "#model/cluster.ts"
-import { Conformance } from "#properties/harness/engine/check/conformance.ts"
-import { Coverage, type CoverageCounts } from "#properties/harness/engine/check/conformance/coverage.ts"
-import { groups, reasonFor } from "#properties/harness/engine/check/conformance/unreached-reasons.ts"
+import { Conformance } from "#harness/checks/conformance.ts"
+import { Coverage, type CoverageCounts } from "#harness/checks/conformance/coverage.ts"
+import { groups, reasonFor } from "#harness/checks/conformance/unreached-reasons.ts"
 
 /** How often each transition was taken, by its name. */
 export type Taken = Readonly<Record<string, number>>
@@ -52,7 +52,7 @@ export const transitionsSection = (campaigns: ReadonlyArray<Taken>): string => {
     "A transition is written as `state --event [guard]--> target`. Transitions on `object.seen` do not count,\n" +
       "because only recordings of other clusters have that event. `check --verbose` prints the same list for any\n" +
       "campaign. The reasons are model-written, from reading the code, and are kept in\n" +
-      "[unreached-reasons.ts](../properties/harness/engine/check/conformance/unreached-reasons.ts).",
+      "[unreached-reasons.ts](../properties/harness/checks/conformance/unreached-reasons.ts).",
     ...table("Transitions without a reason", unexplained),
     ...Object.entries(groups).flatMap(([group, title]) =>
       table(title, missed.filter((name) => reasonFor(name)?.group === group)))

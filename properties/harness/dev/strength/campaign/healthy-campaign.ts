@@ -2,13 +2,13 @@
  * Plays the campaign of a plain `check` for some CPU time, without a defect. After each run, examiners repeat it with
  * the defects that could change it. So one campaign measures many defects.
  */
-import { campaign, type Repetition } from "#properties/harness/engine/campaign.ts"
-import { nameOf } from "#properties/harness/engine/campaign/tally.ts"
-import { wholeCorpus } from "#properties/harness/engine/generators/corpus.ts"
-import { judging } from "#properties/harness/engine/mode/checks.ts"
-import type { Options } from "#properties/harness/engine/run.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { stopwatch } from "#properties/harness/dev/strength/stopwatch.ts"
+import { campaign, type Repetition } from "#harness/search/campaign.ts"
+import { nameOf } from "#harness/search/tally.ts"
+import { wholeCorpus } from "#harness/generate/corpus.ts"
+import { judging } from "#harness/options/checks.ts"
+import type { Options } from "#harness/run.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { stopwatch } from "#harness/dev/strength/stopwatch.ts"
 
 export interface HealthyRun {
   readonly name: string

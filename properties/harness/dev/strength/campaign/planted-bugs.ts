@@ -4,13 +4,13 @@ import {
   type Examiner,
   type HealthyRun,
   type Plan
-} from "#properties/harness/dev/strength/campaign/healthy-campaign.ts"
-import { Probes } from "#properties/harness/dev/strength/campaign/probe.ts"
-import { writtenProbes } from "#properties/harness/dev/strength/campaign/written-probes.ts"
-import type { Bug } from "#properties/harness/engine/bugs/bug.ts"
-import { judging } from "#properties/harness/engine/mode/checks.ts"
-import { run } from "#properties/harness/engine/run.ts"
-import { stopwatch } from "#properties/harness/dev/strength/stopwatch.ts"
+} from "#harness/dev/strength/campaign/healthy-campaign.ts"
+import { Probes } from "#harness/dev/strength/campaign/probe.ts"
+import { writtenProbes } from "#harness/dev/strength/campaign/written-probes.ts"
+import type { Bug } from "#harness/bugs/bug.ts"
+import { judging } from "#harness/options/checks.ts"
+import { run } from "#harness/run.ts"
+import { stopwatch } from "#harness/dev/strength/stopwatch.ts"
 
 export interface BugResult {
   readonly id: string

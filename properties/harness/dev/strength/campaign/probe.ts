@@ -5,9 +5,9 @@
 import type { Parts } from "#impl/cluster.ts"
 import type { Line } from "#model/events.ts"
 import { equal } from "#model/objects/equality.ts"
-import { healthyParts } from "#properties/harness/dev/strength/campaign/healthy-parts.ts"
-import type { Examiner } from "#properties/harness/dev/strength/campaign/healthy-campaign.ts"
-import type { Bug } from "#properties/harness/engine/bugs/bug.ts"
+import { healthyParts } from "#harness/dev/strength/campaign/healthy-parts.ts"
+import type { Examiner } from "#harness/dev/strength/campaign/healthy-campaign.ts"
+import type { Bug } from "#harness/bugs/bug.ts"
 
 /** A condition on the arguments of an override point, or a set of such conditions. */
 type Conditions<Part> = Part extends (...args: infer Arguments) => unknown

@@ -1,11 +1,11 @@
 /** A probe must fire in each run that its bug breaks, and must change no run. */
 import { expect, it } from "vitest"
-import { plantedInputs } from "#properties/harness/cli/commands/regressions.ts"
-import { Probes } from "#properties/harness/dev/strength/campaign/probe.ts"
-import { writtenProbes } from "#properties/harness/dev/strength/campaign/written-probes.ts"
-import { bugs } from "#properties/harness/engine/bugs/catalogue.ts"
-import { decodeRunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { run } from "#properties/harness/engine/run.ts"
+import { plantedInputs } from "#harness/cli/commands/regressions.ts"
+import { Probes } from "#harness/dev/strength/campaign/probe.ts"
+import { writtenProbes } from "#harness/dev/strength/campaign/written-probes.ts"
+import { bugs } from "#harness/bugs/catalogue.ts"
+import { decodeRunInput } from "#harness/generate/run-input.ts"
+import { run } from "#harness/run.ts"
 import { encodeLine } from "#traces/format.ts"
 
 const inputs = new Map([...plantedInputs().values()].map(({ bug, input }) => [bug, decodeRunInput(input)]))

@@ -6,7 +6,7 @@ import * as Log from "#impl/etcd/log.ts"
 import type { Fault } from "#model/events/faults.ts"
 import type { ApiObject, Objects, Resource } from "#model/kinds.ts"
 import { committed } from "#properties/framework/history.ts"
-import type { EventCondition, Probe } from "#properties/harness/dev/strength/campaign/probe.ts"
+import type { EventCondition, Probe } from "#harness/dev/strength/campaign/probe.ts"
 
 const called = (): boolean => true
 

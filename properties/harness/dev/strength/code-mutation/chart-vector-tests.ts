@@ -8,7 +8,7 @@ import {
   transition
 } from "xstate"
 import { charts } from "#model/cluster.ts"
-import { chartVectors, type Offered, type Step } from "#properties/harness/spec/chart-vectors.ts"
+import { chartVectors, type Offered, type Step } from "#harness/spec/chart-vectors.ts"
 
 const received = ({ actor, at_ms, clock_ms, entity, event, seq }: Offered): AnyEventObject => ({
   seq,

@@ -1,7 +1,7 @@
 /** The four classes of mutants, with a stand-in for the runs of the cluster. */
 import { expect, it } from "vitest"
-import { Mutants, scoreOf } from "#properties/harness/dev/strength/code-mutation/mutants.ts"
-import { switches } from "#properties/harness/dev/strength/code-mutation/switches.ts"
+import { Mutants, scoreOf } from "#harness/dev/strength/code-mutation/mutants.ts"
+import { switches } from "#harness/dev/strength/code-mutation/switches.ts"
 
 const commit = (key) => ({ event: { type: "object.created", key } })
 

@@ -7,11 +7,11 @@
  */
 import type { Line } from "#model/events.ts"
 import { equal } from "#model/objects/equality.ts"
-import type { Examiner, HealthyRun } from "#properties/harness/dev/strength/campaign/healthy-campaign.ts"
-import { allowanceAt, lastingHitsOf, repeatWith } from "#properties/harness/dev/strength/code-mutation/runs.ts"
-import type { SampledMutant } from "#properties/harness/dev/strength/code-mutation/sample.ts"
-import { type Hits, takeHits } from "#properties/harness/dev/strength/code-mutation/switches.ts"
-import { stopwatch } from "#properties/harness/dev/strength/stopwatch.ts"
+import type { Examiner, HealthyRun } from "#harness/dev/strength/campaign/healthy-campaign.ts"
+import { allowanceAt, lastingHitsOf, repeatWith } from "#harness/dev/strength/code-mutation/runs.ts"
+import type { SampledMutant } from "#harness/dev/strength/code-mutation/sample.ts"
+import { type Hits, takeHits } from "#harness/dev/strength/code-mutation/switches.ts"
+import { stopwatch } from "#harness/dev/strength/stopwatch.ts"
 
 const classes = ["killed", "not reached", "without effect", "survived"] as const
 

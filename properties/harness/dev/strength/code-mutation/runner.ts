@@ -16,10 +16,10 @@ import {
   type TestRunner,
   TestStatus
 } from "@stryker-mutator/api/test-runner"
-import type * as Campaign from "#properties/harness/dev/strength/campaign/healthy-campaign.ts"
-import type * as Runs from "#properties/harness/dev/strength/code-mutation/runs.ts"
-import { type Hits, switches, takeHits } from "#properties/harness/dev/strength/code-mutation/switches.ts"
-import { stopwatch } from "#properties/harness/dev/strength/stopwatch.ts"
+import type * as Campaign from "#harness/dev/strength/campaign/healthy-campaign.ts"
+import type * as Runs from "#harness/dev/strength/code-mutation/runs.ts"
+import { type Hits, switches, takeHits } from "#harness/dev/strength/code-mutation/switches.ts"
+import { stopwatch } from "#harness/dev/strength/stopwatch.ts"
 
 const minutes = Number(process.env["PLIMSOLL_MUTATION_MINUTES"] ?? 1)
 if (!(minutes > 0)) throw new Error("PLIMSOLL_MUTATION_MINUTES must be a positive number")

@@ -5,17 +5,17 @@ import {
   type Examiner,
   type HealthyRun,
   type Played
-} from "#properties/harness/dev/strength/campaign/healthy-campaign.ts"
-import { type Hits, takeHits, withMutants } from "#properties/harness/dev/strength/code-mutation/switches.ts"
-import { suiteSeed } from "#properties/harness/component/suite-campaign.ts"
-import { judging } from "#properties/harness/engine/mode/checks.ts"
-import { type Options, Run } from "#properties/harness/engine/run.ts"
-import { casesIn, suites } from "#properties/harness/cases/suites.ts"
-import { inputOf } from "#properties/harness/engine/suite/input.ts"
-import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
-import { casesWithoutSuite } from "#properties/harness/engine/suite/situations.ts"
+} from "#harness/dev/strength/campaign/healthy-campaign.ts"
+import { type Hits, takeHits, withMutants } from "#harness/dev/strength/code-mutation/switches.ts"
+import { suiteSeed } from "#harness/modes/component/suite-campaign.ts"
+import { judging } from "#harness/options/checks.ts"
+import { type Options, Run } from "#harness/run.ts"
+import { casesIn, suites } from "#properties/cases/suites.ts"
+import { inputOf } from "#harness/suite/input.ts"
+import { runsOf } from "#harness/suite/sharing.ts"
+import { casesWithoutSuite } from "#harness/suite/situations.ts"
 import { outcomeProperties } from "#properties/outcome.ts"
-import { stopwatch } from "#properties/harness/dev/strength/stopwatch.ts"
+import { stopwatch } from "#harness/dev/strength/stopwatch.ts"
 
 const ordinary = judging().options
 const checks: Options = { ...ordinary, properties: [...ordinary.properties, ...outcomeProperties] }

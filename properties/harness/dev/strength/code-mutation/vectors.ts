@@ -7,7 +7,7 @@ import { globSync, readFileSync } from "node:fs"
 import { isDeepStrictEqual, parseArgs } from "node:util"
 import { runInNewContext } from "node:vm"
 import { INSTRUMENTER_CONSTANTS, type InstrumenterContext, type Mutant } from "@stryker-mutator/api/core"
-import { describe, drawn, loadAsSwitches } from "#properties/harness/dev/strength/code-mutation/sample.ts"
+import { describe, drawn, loadAsSwitches } from "#harness/dev/strength/code-mutation/sample.ts"
 
 const modules = "model/{controller,controllers,scheduler,kubelet,kube-proxy}/**/*.ts"
 /** A mutant in an endless loop counts as killed. */
@@ -28,11 +28,11 @@ const isWording = ({ location: { end, start }, mutatorName }: Mutant, lines: Rea
 }
 
 const testsOf = async (): Promise<ReadonlyArray<Test>> => {
-  const { storedDecisionVectors } = await import("#properties/harness/spec/decision-vectors.ts")
-  const { evaluatorOf } = await import("#properties/harness/spec/decision-vectors/evaluator.ts")
-  const { outcomeVectors } = await import("#properties/harness/spec/decision-vectors/outcomes.ts")
-  const { deciders } = await import("#properties/harness/spec/decisions.ts")
-  const { ruleVectors } = await import("#properties/harness/spec/rule-vectors.ts")
+  const { storedDecisionVectors } = await import("#harness/spec/decision-vectors.ts")
+  const { evaluatorOf } = await import("#harness/spec/decision-vectors/evaluator.ts")
+  const { outcomeVectors } = await import("#harness/spec/decision-vectors/outcomes.ts")
+  const { deciders } = await import("#harness/spec/decisions.ts")
+  const { ruleVectors } = await import("#harness/spec/rule-vectors.ts")
   const stored = storedDecisionVectors()
   const unchanged = (compute: () => unknown): Test => {
     const original = compute()
@@ -102,7 +102,7 @@ export const measureVectors = async (args: Array<string>, print: (text: string) 
     (mutant) => entered.has(unit(mutant)) && isSwitchable(mutant) && !isWording(mutant, lines.get(mutant.fileName)!)
   )
   const sample = drawn(ofRules, Number(values.seed), Number(values.mutants))
-  const { chartVectorTests } = await import("#properties/harness/dev/strength/code-mutation/chart-vector-tests.ts")
+  const { chartVectorTests } = await import("#harness/dev/strength/code-mutation/chart-vector-tests.ts")
   const chartTestsFor = reaching(switches, "charts", chartVectorTests())
   const kills = { rules: 0, charts: 0 }
   for (const mutant of sample) {

@@ -5,9 +5,9 @@
 import type { Line } from "#model/events.ts"
 import type { Fault, FaultOf } from "#model/events/faults.ts"
 import type { Operation } from "#model/events/operations.ts"
-import { isDeletable } from "#properties/harness/engine/generators/operations/any-object.ts"
-import { validFaults } from "#properties/harness/engine/generators/fault-constraints.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
+import { isDeletable } from "#harness/generate/operations/any-object.ts"
+import { validFaults } from "#harness/generate/fault-constraints.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
 
 export interface Write {
   /** The component, the request, and the event and work queue that preceded it. */

@@ -1,15 +1,15 @@
 /** Runs inputs in a process whose impl/ is instrumented, and returns their features. */
-import type { Director } from "#properties/harness/engine/generators/directed/director.ts"
-import { Pairs } from "#properties/harness/engine/campaign/pairs.ts"
-import { exemptedOf } from "#properties/harness/engine/check/cases.ts"
-import type { Coverage } from "#properties/harness/engine/check/conformance/coverage.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { type Options, Run, type RunResult } from "#properties/harness/engine/run.ts"
-import { type Counters, countersName } from "#properties/harness/dev/strength/branch-coverage/instrument.ts"
-import { instrumentAll, keysOf } from "#properties/harness/dev/strength/branch-coverage/measurement.ts"
-import { EventFeatures } from "#properties/harness/dev/strength/distill/features.ts"
-import { type Write, Writes } from "#properties/harness/dev/strength/distill/interference.ts"
-import { idOf } from "#properties/harness/dev/strength/distill/pool.ts"
+import type { Director } from "#harness/generate/directed/director.ts"
+import { Pairs } from "#harness/search/campaign/pairs.ts"
+import { exemptedOf } from "#harness/checks/cases.ts"
+import type { Coverage } from "#harness/checks/conformance/coverage.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { type Options, Run, type RunResult } from "#harness/run.ts"
+import { type Counters, countersName } from "#harness/dev/strength/branch-coverage/instrument.ts"
+import { instrumentAll, keysOf } from "#harness/dev/strength/branch-coverage/measurement.ts"
+import { EventFeatures } from "#harness/dev/strength/distill/features.ts"
+import { type Write, Writes } from "#harness/dev/strength/distill/interference.ts"
+import { idOf } from "#harness/dev/strength/distill/pool.ts"
 
 export interface Measured {
   /** With the steps that a director has added. */

@@ -3,9 +3,9 @@ import { createHash } from "node:crypto"
 import { appendFileSync, globSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { crc32 } from "node:zlib"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { type FeatureClass, weights } from "#properties/harness/dev/strength/distill/features.ts"
-import type { Write } from "#properties/harness/dev/strength/distill/interference.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { type FeatureClass, weights } from "#harness/dev/strength/distill/features.ts"
+import type { Write } from "#harness/dev/strength/distill/interference.ts"
 
 export interface Candidate {
   /** The name of a regression or of an entry of corpus.ndjson; otherwise `nameOf(input)`. */

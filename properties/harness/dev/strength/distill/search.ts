@@ -1,13 +1,13 @@
 /** Chooses the inputs of a distillation: generated ones, and variations of those that have rare features. */
 import { Chance, type Stream } from "#impl/sim/draws.ts"
-import { KeptInputs } from "#properties/harness/engine/campaign/kept-inputs.ts"
-import type { Pairs } from "#properties/harness/engine/campaign/pairs.ts"
-import { generateRun, generateVariation } from "#properties/harness/engine/generators.ts"
-import { withAbstractStore } from "#properties/harness/engine/generators/abstract-store.ts"
-import type { RunInput } from "#properties/harness/engine/generators/run-input.ts"
-import { withoutElections, withoutIdleComponents } from "#properties/harness/engine/generators/trimmed.ts"
-import { interfered, wayCount, type Write } from "#properties/harness/dev/strength/distill/interference.ts"
-import { type Candidate, weightOf } from "#properties/harness/dev/strength/distill/pool.ts"
+import { KeptInputs } from "#harness/search/campaign/kept-inputs.ts"
+import type { Pairs } from "#harness/search/campaign/pairs.ts"
+import { generateRun, generateVariation } from "#harness/generate.ts"
+import { withAbstractStore } from "#harness/generate/abstract-store.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { withoutElections, withoutIdleComponents } from "#harness/generate/trimmed.ts"
+import { interfered, wayCount, type Write } from "#harness/dev/strength/distill/interference.ts"
+import { type Candidate, weightOf } from "#harness/dev/strength/distill/pool.ts"
 
 /** The share of interferences with a write, while some are left to try. */
 const interferingShare = 0.7 // ASSUMED

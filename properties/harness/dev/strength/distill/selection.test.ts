@@ -1,6 +1,6 @@
 import { expect, it } from "vitest"
-import { idOf } from "#properties/harness/dev/strength/distill/pool.ts"
-import { select } from "#properties/harness/dev/strength/distill/selection.ts"
+import { idOf } from "#harness/dev/strength/distill/pool.ts"
+import { select } from "#harness/dev/strength/distill/selection.ts"
 
 const candidate = (name, cost, ...branches) =>
   ({ name, cost, features: Uint32Array.from(branches, (one) => idOf(`branch ${one}`)) })

@@ -1,5 +1,5 @@
 /** Orders a pool's inputs greedily, by the worth of the features that each adds per event (weighted set cover). */
-import { type Candidate, weightOf } from "#properties/harness/dev/strength/distill/pool.ts"
+import { type Candidate, weightOf } from "#harness/dev/strength/distill/pool.ts"
 
 /** A bug that one run executes may do no harm there, so each further run with a feature still has this share. */
 const repeatShare = 0.3 // ASSUMED

@@ -5,8 +5,8 @@ import * as informer from "#impl/informer.ts"
 import { consistentList, type InitialList } from "#impl/informer/initial-list.ts"
 import { type Connection, Network } from "#impl/ports.ts"
 import type { ClientFrame, Request } from "#impl/ports/api.ts"
-import { type NearMiss, shortInput } from "#properties/harness/dev/strength/near-misses/near-miss.ts"
-import { withGenericDelay } from "#properties/harness/engine/bugs/generic-delays.ts"
+import { type NearMiss, shortInput } from "#harness/dev/strength/near-misses/near-miss.ts"
+import { withGenericDelay } from "#harness/bugs/generic-delays.ts"
 
 const containers = [{ name: "main", image: "web:1" }]
 

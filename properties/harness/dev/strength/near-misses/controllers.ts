@@ -3,9 +3,9 @@ import { manage } from "#impl/controllers/daemon-set/changes.ts"
 import { scaleProportionally } from "#impl/controllers/deployment/scaling.ts"
 import { ownParts as ofStatefulSets } from "#impl/controllers/stateful-set.ts"
 import { isActive } from "#model/pod/phase.ts"
-import { type NearMiss, shortInput } from "#properties/harness/dev/strength/near-misses/near-miss.ts"
-import { withGenericDelay } from "#properties/harness/engine/bugs/generic-delays.ts"
-import { create, list, patch, workload } from "#properties/harness/engine/generators/sessions/steps.ts"
+import { type NearMiss, shortInput } from "#harness/dev/strength/near-misses/near-miss.ts"
+import { withGenericDelay } from "#harness/bugs/generic-delays.ts"
+import { create, list, patch, workload } from "#harness/generate/sessions/steps.ts"
 
 const templateOf = (image: string): object => ({ containers: [{ name: "main", image }] })
 

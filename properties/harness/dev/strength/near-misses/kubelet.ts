@@ -1,7 +1,7 @@
 /** Near misses of the kubelet. */
 import { Effect } from "effect"
 import { decideDeletion } from "#impl/api-server/deletion.ts"
-import { type NearMiss, shortInput } from "#properties/harness/dev/strength/near-misses/near-miss.ts"
+import { type NearMiss, shortInput } from "#harness/dev/strength/near-misses/near-miss.ts"
 
 const main = { name: "main", image: "web:1" }
 const pod = (spec: object): object => ({ at_ms: 5_000, type: "pod.create", name: "web", spec })

@@ -1,7 +1,7 @@
 /** A near miss is the wrong behaviour that is closest to what an allowance accepts. The check must still report it. */
 import type { Parts } from "#impl/cluster.ts"
 import type { Component } from "#properties/framework/history/clients.ts"
-import { decodeRunInput, type RunInput } from "#properties/harness/engine/generators/run-input.ts"
+import { decodeRunInput, type RunInput } from "#harness/generate/run-input.ts"
 
 export interface NearMiss {
   /** The name of the exemption or the known defect. */

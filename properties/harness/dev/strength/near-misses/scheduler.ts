@@ -3,7 +3,7 @@ import { type Plugin, type Rejection, rejection } from "#impl/scheduler/framewor
 import { defaultPlugins } from "#impl/scheduler/plugins.ts"
 import { nodeResourcesFit } from "#impl/scheduler/plugins/node-resources-fit.ts"
 import { defaultQueueParts, type QueueParts } from "#impl/scheduler/queue.ts"
-import { type NearMiss, shortInput } from "#properties/harness/dev/strength/near-misses/near-miss.ts"
+import { type NearMiss, shortInput } from "#harness/dev/strength/near-misses/near-miss.ts"
 
 const pod = (name: string, at_ms: number, spec: object = {}): object => ({
   at_ms,

@@ -4,9 +4,9 @@ import { type Mover, NoCandidate } from "#model/composition/mover.ts"
 import type { RuleScope } from "#model/composition/scope.ts"
 import { stepsOf } from "#model/composition/guard-scopes/widening.ts"
 import { rulesOf, stateCondition } from "#model/specification.ts"
-import { breakFunction, brokenFunctions } from "#properties/harness/dev/strength/rule-mutation/broken-functions.ts"
-import { runBlocking } from "#properties/harness/engine/processes/slices.ts"
-import { searchRules } from "#properties/harness/engine/search/composition.ts"
+import { breakFunction, brokenFunctions } from "#harness/dev/strength/rule-mutation/broken-functions.ts"
+import { runBlocking } from "#harness/processes/slices.ts"
+import { searchRules } from "#harness/model-check/explore/composition.ts"
 
 export interface Trial {
   readonly mutant: string

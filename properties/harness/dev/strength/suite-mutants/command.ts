@@ -1,8 +1,8 @@
 /** `npm run measure -- mutants --suites`: how many of an area's mutants the suites kill from the outside. */
 import { parseArgs } from "node:util"
-import { areas } from "#properties/harness/dev/strength/suite-mutants/areas.ts"
-import { measureArea, type Result } from "#properties/harness/dev/strength/suite-mutants/measure.ts"
-import { type Explanation, kinds, survivorsOf } from "#properties/harness/dev/strength/suite-mutants/survivors.ts"
+import { areas } from "#harness/dev/strength/suite-mutants/areas.ts"
+import { measureArea, type Result } from "#harness/dev/strength/suite-mutants/measure.ts"
+import { type Explanation, kinds, survivorsOf } from "#harness/dev/strength/suite-mutants/survivors.ts"
 
 export const suitesUsage = `npm run measure -- mutants --suites AREA [--survivors] [--only TEXT]… [--case ID]…
   --survivors  only the mutants in the area's table of survivors

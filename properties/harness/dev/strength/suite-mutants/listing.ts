@@ -1,7 +1,7 @@
 /** Lists an area's mutants under names that stay the same when other lines of the file change. */
 import type { Mutant } from "@stryker-mutator/api/core"
-import type { Source } from "#properties/harness/dev/strength/suite-mutants/areas.ts"
-import type { Placed } from "#properties/harness/dev/strength/suite-mutants/search.ts"
+import type { Source } from "#harness/dev/strength/suite-mutants/areas.ts"
+import type { Placed } from "#harness/dev/strength/suite-mutants/search.ts"
 
 export interface NamedMutant extends Placed {
   /** "job/pods.ts: if («a < b» → a <= b", with " #2" for the second mutant of that name. */

@@ -1,18 +1,13 @@
 /** Plays the cases of an area's suites with its mutants. A process can do that for one area only. */
-import { loadAsSwitches } from "#properties/harness/dev/strength/code-mutation/sample.ts"
-import { isStatic, withMutants } from "#properties/harness/dev/strength/code-mutation/switches.ts"
-import { type Area, sourcesOf } from "#properties/harness/dev/strength/suite-mutants/areas.ts"
-import { named, type NamedMutant } from "#properties/harness/dev/strength/suite-mutants/listing.ts"
-import { takeReach, withProbes } from "#properties/harness/dev/strength/suite-mutants/probes.ts"
-import { reloaderOf } from "#properties/harness/dev/strength/suite-mutants/reload.ts"
-import {
-  type Failure,
-  type Healthy,
-  Search,
-  type Trial
-} from "#properties/harness/dev/strength/suite-mutants/search.ts"
-import type * as Player from "#properties/harness/dev/strength/suites/play.ts"
-import type { Case, Suite } from "#properties/harness/cases/case.ts"
+import { loadAsSwitches } from "#harness/dev/strength/code-mutation/sample.ts"
+import { isStatic, withMutants } from "#harness/dev/strength/code-mutation/switches.ts"
+import { type Area, sourcesOf } from "#harness/dev/strength/suite-mutants/areas.ts"
+import { named, type NamedMutant } from "#harness/dev/strength/suite-mutants/listing.ts"
+import { takeReach, withProbes } from "#harness/dev/strength/suite-mutants/probes.ts"
+import { reloaderOf } from "#harness/dev/strength/suite-mutants/reload.ts"
+import { type Failure, type Healthy, Search, type Trial } from "#harness/dev/strength/suite-mutants/search.ts"
+import type * as Player from "#harness/dev/strength/suites/play.ts"
+import type { Case, Suite } from "#properties/cases/case.ts"
 
 /** "unreached": no case executes the mutant. "same value": no case gives its expression another value. */
 export type Fate = "killed" | "same value" | "survived" | "unreached"
@@ -37,7 +32,7 @@ interface HealthyRun extends Healthy {
 
 /** ASSUMED: a run that waits for its last deadline has fewer further events. */
 const extraEvents = 10_000
-const player = "#properties/harness/dev/strength/suites/play.ts"
+const player = "#harness/dev/strength/suites/play.ts"
 const options = { seed: 1, findsHotLoops: true, stopsAtViolation: true, extraEvents }
 
 /** The simulator is imported here, because the mutants must have been loaded before. */
@@ -48,8 +43,8 @@ export const measureArea = async (area: Area, selection: Selection): Promise<Rea
   )
   const reload = reloaderOf(sources.map(({ name }) => name))
   const { nameOfRun, play }: typeof Player = await import(player)
-  const { casesIn, suites } = await import("#properties/harness/cases/suites.ts")
-  const { runsOf } = await import("#properties/harness/engine/suite/sharing.ts")
+  const { casesIn, suites } = await import("#properties/cases/suites.ts")
+  const { runsOf } = await import("#harness/suite/sharing.ts")
   const statics = mutants.map(({ id }) => id).filter(isStatic)
 
   const playHealthy = ({ cases, suite }: Pick<HealthyRun, "cases" | "suite">): HealthyRun => {

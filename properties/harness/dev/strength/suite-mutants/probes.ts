@@ -3,7 +3,7 @@
  * it its rare value, and only those can kill the mutant that fixes it at the usual one.
  */
 import type { Mutant } from "@stryker-mutator/api/core"
-import { type Hits, takeHits } from "#properties/harness/dev/strength/code-mutation/switches.ts"
+import { type Hits, takeHits } from "#harness/dev/strength/code-mutation/switches.ts"
 
 /** By mutant: true if it would not have this value of the original expression. */
 const wouldChange = new Map<string, (value: unknown) => boolean>()

@@ -1,7 +1,7 @@
 /** Evaluates an area's modules again, so that a mutant of code that runs only at their load has an effect. */
 import { registerHooks } from "node:module"
 import { pathToFileURL } from "node:url"
-import { switches } from "#properties/harness/dev/strength/code-mutation/switches.ts"
+import { switches } from "#harness/dev/strength/code-mutation/switches.ts"
 
 /** Imports a new copy of the module with these mutants active. The same mutants get the same copy. */
 export type Reload = <Module>(specifier: string, ids: ReadonlyArray<string>) => Promise<Module>

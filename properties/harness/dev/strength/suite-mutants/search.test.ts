@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { Search } from "#properties/harness/dev/strength/suite-mutants/search.ts"
+import { Search } from "#harness/dev/strength/suite-mutants/search.ts"
 
 const ids = [..."abcdefghijkl"]
 const runs = [1, 2, 3, 4, 5, 6, 7, 8].map((events) => ({ events, hits: {}, infected: new Set(ids) }))

@@ -5,7 +5,7 @@
  * runs of the suite in groups. Only a run with a single mutant kills it. One mutant of a group may hide another, so the
  * number of kills is a lower bound.
  */
-import type { Reach } from "#properties/harness/dev/strength/suite-mutants/probes.ts"
+import type { Reach } from "#harness/dev/strength/suite-mutants/probes.ts"
 
 export interface Placed {
   readonly id: string

@@ -1,15 +1,11 @@
 /** Keeps the tables of survivors in step with impl/, without playing a mutant. */
 import { readdirSync } from "node:fs"
 import { expect, it } from "vitest"
-import { mutantsIn } from "#properties/harness/dev/strength/code-mutation/sample.ts"
-import { areas, sourcesOf } from "#properties/harness/dev/strength/suite-mutants/areas.ts"
-import { differencesOf, scoreOf } from "#properties/harness/dev/strength/suite-mutants/command.ts"
-import { named } from "#properties/harness/dev/strength/suite-mutants/listing.ts"
-import {
-  parseSurvivors,
-  survivorsFolder,
-  survivorsOf
-} from "#properties/harness/dev/strength/suite-mutants/survivors.ts"
+import { mutantsIn } from "#harness/dev/strength/code-mutation/sample.ts"
+import { areas, sourcesOf } from "#harness/dev/strength/suite-mutants/areas.ts"
+import { differencesOf, scoreOf } from "#harness/dev/strength/suite-mutants/command.ts"
+import { named } from "#harness/dev/strength/suite-mutants/listing.ts"
+import { parseSurvivors, survivorsFolder, survivorsOf } from "#harness/dev/strength/suite-mutants/survivors.ts"
 import { allRequirements } from "#model/steps/requirements.ts"
 
 const namesIn = async (sources) => named(await mutantsIn(sources), sources).map(({ name }) => name)

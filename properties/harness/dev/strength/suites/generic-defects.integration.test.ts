@@ -1,8 +1,8 @@
 import { beforeAll, expect, it } from "vitest"
-import { SuiteMeasurement } from "#properties/harness/dev/strength/suites/generic-defects.ts"
-import { nameOfDefect } from "#properties/harness/engine/bugs/generic-defects/defect.ts"
-import { casesIn } from "#properties/harness/cases/suites.ts"
-import { endpointSliceSuite } from "#properties/harness/cases/components/endpoint-slice.ts"
+import { SuiteMeasurement } from "#harness/dev/strength/suites/generic-defects.ts"
+import { nameOfDefect } from "#harness/bugs/generic-defects/defect.ts"
+import { casesIn } from "#properties/cases/suites.ts"
+import { endpointSliceSuite } from "#properties/cases/components/endpoint-slice.ts"
 import { inProcess } from "#properties/testing/cli.ts"
 
 const cellOf = (measurement, name) =>

@@ -1,18 +1,10 @@
 /** Measures a suite: each generic defect that its component can have is caught, missed or harmless. */
-import { reasonIfHarmless } from "#properties/harness/dev/strength/suites/harmless.ts"
-import { nameOfRun, play, type Played, runsIn, type SuiteRun } from "#properties/harness/dev/strength/suites/play.ts"
-import {
-  countingOccasions,
-  type Occasions,
-  withGenericDefect
-} from "#properties/harness/engine/bugs/generic-defects.ts"
-import {
-  defectTypes,
-  type GenericDefect,
-  nameOfDefect
-} from "#properties/harness/engine/bugs/generic-defects/defect.ts"
-import { plural } from "#properties/harness/engine/counts.ts"
-import type { Suite } from "#properties/harness/cases/case.ts"
+import { reasonIfHarmless } from "#harness/dev/strength/suites/harmless.ts"
+import { nameOfRun, play, type Played, runsIn, type SuiteRun } from "#harness/dev/strength/suites/play.ts"
+import { countingOccasions, type Occasions, withGenericDefect } from "#harness/bugs/generic-defects.ts"
+import { defectTypes, type GenericDefect, nameOfDefect } from "#harness/bugs/generic-defects/defect.ts"
+import { plural } from "#harness/counts.ts"
+import type { Suite } from "#properties/cases/case.ts"
 
 export interface Cell extends GenericDefect {
   readonly outcome: "caught" | "missed" | "harmless"

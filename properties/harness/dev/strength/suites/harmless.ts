@@ -1,10 +1,6 @@
 /** The generic defects that can change neither a write nor its time, with model-written reasons. */
 import type { Replaceable } from "#model/events/replaceable.ts"
-import {
-  type DefectType,
-  type GenericDefect,
-  handlerDefects
-} from "#properties/harness/engine/bugs/generic-defects/defect.ts"
+import { type DefectType, type GenericDefect, handlerDefects } from "#harness/bugs/generic-defects/defect.ts"
 
 interface Harmless {
   /** Absent for a defect that is about no resource. */

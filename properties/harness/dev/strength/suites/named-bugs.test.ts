@@ -3,8 +3,8 @@ import { Effect } from "effect"
 import { expect, it } from "vitest"
 import { SharedParts } from "#impl/controller/shared-parts.ts"
 import { Informers } from "#impl/informer.ts"
-import { playTogether } from "#properties/harness/dev/strength/simulated-suite.ts"
-import { casesOf } from "#properties/harness/cases/suites.ts"
+import { playTogether } from "#harness/dev/strength/simulated-suite.ts"
+import { casesOf } from "#properties/cases/suites.ts"
 import { outcomeProperties } from "#properties/outcome.ts"
 
 const discardsFailedProbes = { kubelet: { thresholds: () => ({ success: 1, failure: Infinity }) } }

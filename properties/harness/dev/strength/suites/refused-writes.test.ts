@@ -2,9 +2,9 @@ import { Effect } from "effect"
 import { expect, it } from "vitest"
 import { Client } from "#impl/client.ts"
 import { SharedParts } from "#impl/controller/shared-parts.ts"
-import { play } from "#properties/harness/dev/strength/suites/play.ts"
-import { casesIn } from "#properties/harness/cases/suites.ts"
-import { serviceAccountSuite } from "#properties/harness/cases/components/service-account.ts"
+import { play } from "#harness/dev/strength/suites/play.ts"
+import { casesIn } from "#properties/cases/suites.ts"
+import { serviceAccountSuite } from "#properties/cases/components/service-account.ts"
 
 const withoutNames = (client) => ({
   ...client,

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
-import { SuiteMeasurement } from "#properties/harness/dev/strength/suites/generic-defects.ts"
-import { casesIn } from "#properties/harness/cases/suites.ts"
-import { schedulerSuite } from "#properties/harness/cases/components/scheduler.ts"
+import { SuiteMeasurement } from "#harness/dev/strength/suites/generic-defects.ts"
+import { casesIn } from "#properties/cases/suites.ts"
+import { schedulerSuite } from "#properties/cases/components/scheduler.ts"
 
 it("a scheduler must repeat the report of an unschedulable pod after one error", () => {
   const cases = casesIn(schedulerSuite).filter(({ name }) => name.startsWith("The only report"))

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest"
-import { checksFromOutside, playTogether } from "#properties/harness/dev/strength/simulated-suite.ts"
-import { withGenericDefect } from "#properties/harness/engine/bugs/generic-defects.ts"
-import { casesIn } from "#properties/harness/cases/suites.ts"
-import { schedulerSuite } from "#properties/harness/cases/components/scheduler.ts"
-import { runsOf } from "#properties/harness/engine/suite/sharing.ts"
+import { checksFromOutside, playTogether } from "#harness/dev/strength/simulated-suite.ts"
+import { withGenericDefect } from "#harness/bugs/generic-defects.ts"
+import { casesIn } from "#properties/cases/suites.ts"
+import { schedulerSuite } from "#properties/cases/components/scheduler.ts"
+import { runsOf } from "#harness/suite/sharing.ts"
 
 const runs = runsOf(casesIn(schedulerSuite), "virtual")
 

@@ -3,23 +3,23 @@
  * checks them.
  */
 import type { AnyStateMachine } from "xstate"
-import { ExternalChecker } from "#properties/harness/judge/check/checker.ts"
-import { ofStreams } from "#properties/harness/judge/check/streams.ts"
-import { newFacts } from "#properties/harness/judge/read.ts"
-import { Segmenter } from "#properties/harness/judge/read/segments.ts"
-import { limitsOf } from "#properties/harness/judge/read/flags.ts"
-import type { Observation } from "#properties/harness/judge/read/observations.ts"
-import { Order } from "#properties/harness/judge/read/order.ts"
-import { RecordingReader } from "#properties/harness/judge/read/formats/recording.ts"
+import { ExternalChecker } from "#harness/modes/judge/check/checker.ts"
+import { ofStreams } from "#harness/modes/judge/check/streams.ts"
+import { newFacts } from "#harness/recordings/read.ts"
+import { Segmenter } from "#harness/recordings/read/segments.ts"
+import { limitsOf } from "#harness/recordings/read/flags.ts"
+import type { Observation } from "#harness/recordings/read/observations.ts"
+import { Order } from "#harness/recordings/read/order.ts"
+import { RecordingReader } from "#harness/recordings/read/formats/recording.ts"
 import type { Need } from "#properties/framework/required-events.ts"
 import type { Property } from "#properties/framework/property.ts"
-import { whyEquivalent } from "#properties/harness/dev/strength/trace-mutation/recorded-equivalence.ts"
-import { semanticMutators } from "#properties/harness/dev/strength/trace-mutation/recorded-semantic.ts"
-import { ofEvents } from "#properties/harness/dev/strength/trace-mutation/recorded-mutate.ts"
+import { whyEquivalent } from "#harness/dev/strength/trace-mutation/recorded-equivalence.ts"
+import { semanticMutators } from "#harness/dev/strength/trace-mutation/recorded-semantic.ts"
+import { ofEvents } from "#harness/dev/strength/trace-mutation/recorded-mutate.ts"
 import {
   type Mutator, type Mutant, type Recorded, RecordedHistory, applyMutant
-} from "#properties/harness/dev/strength/trace-mutation/recorded-history.ts"
-import type { Pick } from "#properties/harness/dev/strength/trace-mutation/mutate.ts"
+} from "#harness/dev/strength/trace-mutation/recorded-history.ts"
+import type { Pick } from "#harness/dev/strength/trace-mutation/mutate.ts"
 
 export const mutators: Readonly<Record<string, Mutator>> = { ...ofEvents, ...semanticMutators }
 

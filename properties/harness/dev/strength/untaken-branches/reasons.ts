@@ -1,7 +1,7 @@
 /** Why no case takes a block of Kubernetes. reasons/AREA.tsv has the model-labelled reasons, by function. */
 import { existsSync, readFileSync } from "node:fs"
-import type { SourceBlock } from "#properties/harness/dev/strength/untaken-branches/blocks.ts"
-import { sumOf } from "#properties/harness/engine/counts.ts"
+import type { SourceBlock } from "#harness/dev/strength/untaken-branches/blocks.ts"
+import { sumOf } from "#harness/counts.ts"
 
 export const reasons = {
   impossible: "It handles an error or a value that the API server and the informers never produce",

@@ -3,7 +3,7 @@
  * number (u64) and the rest. A file is a device and an inode (u64 each).
  */
 import type { BigIntStats } from "node:fs"
-import type { Frame } from "#properties/harness/external/virtual-time/protocol.ts"
+import type { Frame } from "#harness/external/virtual-time/protocol.ts"
 
 /** Identifies a file or a directory of the host while it exists. */
 export type FileId = string

@@ -2,10 +2,10 @@ import { constants, lstatSync, readdirSync, readFileSync, rmSync } from "node:fs
 import { join } from "node:path"
 import { afterAll, describe, expect, it } from "vitest"
 import { Chance } from "#impl/sim/draws.ts"
-import { fileIdOf } from "#properties/harness/external/virtual-time/disk/changes.ts"
-import { sector_bytes } from "#properties/harness/external/virtual-time/disk/file-content.ts"
-import { FileSystem } from "#properties/harness/external/virtual-time/disk/file-system.ts"
-import { writeToHost } from "#properties/harness/external/virtual-time/disk/host-files.ts"
+import { fileIdOf } from "#harness/external/virtual-time/disk/changes.ts"
+import { sector_bytes } from "#harness/external/virtual-time/disk/file-content.ts"
+import { FileSystem } from "#harness/external/virtual-time/disk/file-system.ts"
+import { writeToHost } from "#harness/external/virtual-time/disk/host-files.ts"
 import { newDirectory } from "#properties/testing/cli.ts"
 
 const directory = newDirectory()

@@ -5,8 +5,8 @@
  * Deviates: POSIX allows a file system to lose more: the name of a new file whose directory was not synced.
  */
 import { constants } from "node:fs"
-import type { Change, Entry, FileId } from "#properties/harness/external/virtual-time/disk/changes.ts"
-import { FileContent } from "#properties/harness/external/virtual-time/disk/file-content.ts"
+import type { Change, Entry, FileId } from "#harness/external/virtual-time/disk/changes.ts"
+import { FileContent } from "#harness/external/virtual-time/disk/file-content.ts"
 
 export class Inode {
   readonly mode: number

@@ -1,9 +1,9 @@
 /** Writes the durable state of a file system into a directory of the host, where the next processes find it. */
 import * as fs from "node:fs"
 import { join } from "node:path"
-import { fileIdOf } from "#properties/harness/external/virtual-time/disk/changes.ts"
-import { page_bytes } from "#properties/harness/external/virtual-time/disk/file-content.ts"
-import type { FileSystem, Inode } from "#properties/harness/external/virtual-time/disk/file-system.ts"
+import { fileIdOf } from "#harness/external/virtual-time/disk/changes.ts"
+import { page_bytes } from "#harness/external/virtual-time/disk/file-content.ts"
+import type { FileSystem, Inode } from "#harness/external/virtual-time/disk/file-system.ts"
 
 const { S_IFDIR, S_IFLNK, S_IFMT } = fs.constants
 

@@ -3,10 +3,10 @@ import { constants } from "node:os"
 import { Effect } from "effect"
 import type { DiskState } from "#impl/sim/disk.ts"
 import type { SimMachine } from "#impl/sim/machine.ts"
-import { type Change, type FileId } from "#properties/harness/external/virtual-time/disk/changes.ts"
-import { FileSystem } from "#properties/harness/external/virtual-time/disk/file-system.ts"
-import { writeToHost } from "#properties/harness/external/virtual-time/disk/host-files.ts"
-import type { Incarnation } from "#properties/harness/engine/run/stand-in.ts"
+import { type Change, type FileId } from "#harness/external/virtual-time/disk/changes.ts"
+import { FileSystem } from "#harness/external/virtual-time/disk/file-system.ts"
+import { writeToHost } from "#harness/external/virtual-time/disk/host-files.ts"
+import type { Incarnation } from "#harness/run/stand-in.ts"
 
 const { EIO, ENOSPC, EROFS } = constants.errno
 const errorNumbers: Readonly<Record<DiskState, number>> = { ok: 0, slow: 0, full: ENOSPC, readonly: EROFS, io: EIO }

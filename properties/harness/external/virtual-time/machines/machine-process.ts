@@ -2,14 +2,14 @@
 import { constants } from "node:os"
 import { Effect, Exit, Scope } from "effect"
 import type { SimProcess } from "#impl/sim/process.ts"
-import { decodeChange, decodeFileId } from "#properties/harness/external/virtual-time/disk/changes.ts"
-import type { MachineFiles } from "#properties/harness/external/virtual-time/machines/machine-files.ts"
-import type { Incarnation, StandIn } from "#properties/harness/engine/run/stand-in.ts"
-import type { Act } from "#properties/harness/external/virtual-time/machines/tcp.ts"
-import type { Timebase, VirtualProcess } from "#properties/harness/external/virtual-time/process.ts"
-import { type Frame, kinds, noBytes } from "#properties/harness/external/virtual-time/protocol.ts"
-import type { Simulation } from "#properties/harness/external/virtual-time/simulation.ts"
-import type { Network } from "#properties/harness/external/virtual-time/sockets.ts"
+import { decodeChange, decodeFileId } from "#harness/external/virtual-time/disk/changes.ts"
+import type { MachineFiles } from "#harness/external/virtual-time/machines/machine-files.ts"
+import type { Incarnation, StandIn } from "#harness/run/stand-in.ts"
+import type { Act } from "#harness/external/virtual-time/machines/tcp.ts"
+import type { Timebase, VirtualProcess } from "#harness/external/virtual-time/process.ts"
+import { type Frame, kinds, noBytes } from "#harness/external/virtual-time/protocol.ts"
+import type { Simulation } from "#harness/external/virtual-time/simulation.ts"
+import type { Network } from "#harness/external/virtual-time/sockets.ts"
 
 /** One goroutine in `odds` waits before it takes a lock or changes a file. */
 export interface Delays {

@@ -5,9 +5,9 @@
 import { Effect } from "effect"
 import type { Connection } from "#impl/ports.ts"
 import { segmentKind } from "#impl/sim/network/connection.ts"
-import type { Incarnation } from "#properties/harness/engine/run/stand-in.ts"
-import { encodeEnds, type Ends, kinds, noBytes } from "#properties/harness/external/virtual-time/protocol.ts"
-import type { Carrier, Send, Sockets } from "#properties/harness/external/virtual-time/sockets.ts"
+import type { Incarnation } from "#harness/run/stand-in.ts"
+import { encodeEnds, type Ends, kinds, noBytes } from "#harness/external/virtual-time/protocol.ts"
+import type { Carrier, Send, Sockets } from "#harness/external/virtual-time/sockets.ts"
 
 /** Runs a task inside the simulation, at the current time. */
 export type Act = (task: () => void) => void

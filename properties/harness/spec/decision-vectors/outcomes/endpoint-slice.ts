@@ -8,7 +8,7 @@ import {
   slicePortsOf
 } from "#model/controllers/endpoint-slice/endpoints.ts"
 import { endpointOf, isListable, type View } from "#model/controllers/endpoint-slice/view.ts"
-import type { Outcome } from "#properties/harness/spec/decision-vectors/outcomes/outcome.ts"
+import type { Outcome } from "#harness/spec/decision-vectors/outcomes/outcome.ts"
 
 export const endpointSliceOutcome: Outcome<View> = {
   keys: {

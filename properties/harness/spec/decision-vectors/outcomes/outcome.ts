@@ -1,6 +1,6 @@
 /** The form in which a component gives its outcome vectors. */
 import type { AnyStateMachine } from "xstate"
-import type { NamedView } from "#properties/harness/spec/decision-vectors/scheduler-views.ts"
+import type { NamedView } from "#harness/spec/decision-vectors/scheduler-views.ts"
 
 /** What one component must do, or reach, from a view. */
 export interface Outcome<View> {

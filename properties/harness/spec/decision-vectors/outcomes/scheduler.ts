@@ -2,8 +2,8 @@
 import { hasAnyClaims } from "#model/scheduler/devices/inventory.ts"
 import { isWaiting, type View } from "#model/scheduler/view.ts"
 import { unmetBy } from "#model/specification.ts"
-import type { Outcome } from "#properties/harness/spec/decision-vectors/outcomes/outcome.ts"
-import { schedulerViews } from "#properties/harness/spec/decision-vectors/scheduler-views.ts"
+import type { Outcome } from "#harness/spec/decision-vectors/outcomes/outcome.ts"
+import { schedulerViews } from "#harness/spec/decision-vectors/scheduler-views.ts"
 
 export const schedulerOutcome: Outcome<View> = {
   keys: {

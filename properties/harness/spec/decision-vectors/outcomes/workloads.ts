@@ -17,7 +17,7 @@ import type { View as StatefulSetView } from "#model/controllers/stateful-set/wr
 import { isIndexed } from "#model/controllers/job/laws.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { stateFor, unmetBy } from "#model/specification.ts"
-import type { Outcome } from "#properties/harness/spec/decision-vectors/outcomes/outcome.ts"
+import type { Outcome } from "#harness/spec/decision-vectors/outcomes/outcome.ts"
 
 /** Above this, the limits on one sync's writes leave the number open. */
 const smallBatch_max = 100

@@ -36,7 +36,7 @@ import (
 	_ "plimsoll.invalid/adapters/isolation"
 )
 
-// machine is the description that properties/harness/engine/run/proxy-relay.ts gives.
+// machine is the description that properties/harness/run/proxy-relay.ts gives.
 type machine struct {
 	Name, Relay string
 	IP          netip.Addr

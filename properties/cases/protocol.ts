@@ -1,0 +1,30 @@
+/** The suite of the API server. Its cases are HTTP requests, and pass with or without controllers. */
+import { idOf } from "#properties/cases/ids.ts"
+import { sharedApplies, sharedPatches, sharedUpdates } from "#properties/cases/protocol/campaign-cases.ts"
+import type { ProtocolCase, ProtocolSituation } from "#properties/cases/protocol/case.ts"
+import { deletions, gracePeriods } from "#properties/cases/protocol/deletions.ts"
+import { applies, patches } from "#properties/cases/protocol/patches.ts"
+import { lists, streamedLists, watches } from "#properties/cases/protocol/reads.ts"
+import { subresources } from "#properties/cases/protocol/subresources.ts"
+import { creations, dryRuns, errors, updates } from "#properties/cases/protocol/writes.ts"
+
+export const apiServer = "api-server"
+
+/** `--case` selects a group in all suites, so these names have a prefix. */
+const groups: Readonly<Record<string, ReadonlyArray<ProtocolSituation>>> = {
+  "api-errors": errors,
+  "api-creations": creations,
+  "api-updates": [...updates, ...sharedUpdates],
+  "api-dry-runs": dryRuns,
+  "api-patches": [...patches, ...sharedPatches],
+  "api-applies": [...applies, ...sharedApplies],
+  "api-lists": lists,
+  "api-watches": watches,
+  "api-streamed-lists": streamedLists,
+  "api-deletions": [...deletions, ...gracePeriods],
+  "api-subresources": subresources
+}
+
+export const protocolCases: ReadonlyArray<ProtocolCase> = Object.entries(groups).flatMap(([group, situations]) =>
+  situations.map((situation) => ({ id: idOf(apiServer, situation.name), group, ...situation }))
+)

@@ -1,0 +1,162 @@
+/** The cases of deletions, finalizers and grace periods. */
+import type { Exchange, ProtocolSituation } from "#properties/cases/protocol/case.ts"
+import {
+  absent,
+  answered,
+  created,
+  deleted,
+  deployment,
+  deployments,
+  get,
+  kept,
+  lease,
+  leases,
+  map,
+  maps,
+  merge,
+  named,
+  noNode,
+  patched,
+  pod,
+  pods,
+  post,
+  present,
+  put,
+  refused,
+  remove,
+  theDeployment,
+  theMap
+} from "#properties/cases/protocol/requests.ts"
+
+const [first, second] = ["plimsoll.test/first", "plimsoll.test/second"]
+const thePod = `${pods}/web`
+const period = (deletionGracePeriodSeconds: number): object => ({ metadata: { deletionGracePeriodSeconds } })
+const bound = (metadata = {}): Exchange =>
+  created(kept("pod", post(pods, pod("web", { nodeName: noNode, terminationGracePeriodSeconds: 600 }, metadata))))
+
+export const deletions: ReadonlyArray<ProtocolSituation> = [
+  {
+    name: "A deletion removes the object whose uid it names",
+    checks: [
+      created(kept("map", post(maps, map()))),
+      refused(remove(theMap, { preconditions: { uid: "another" } }), "api.delete/preconditions", 409),
+      deleted(remove(theMap, { preconditions: { uid: "{{map.metadata.uid}}" } }), {
+        "api.delete/response": {
+          kind: "Status",
+          status: "Success",
+          details: { name: "map", uid: "{{map.metadata.uid}}" }
+        }
+      }),
+      absent(theMap, "api.delete/remove")
+    ]
+  },
+  {
+    name: "A propagation policy becomes a finalizer",
+    checks: Object.entries({ Orphan: "orphan", Foreground: "foregroundDeletion" }).flatMap(
+      ([propagationPolicy, finalizer]) => {
+        const name = propagationPolicy.toLowerCase()
+        return [
+          created(post(maps, map({}, { name }))),
+          deleted(remove(`${maps}/${name}`, { propagationPolicy }), {
+            "api.delete/policy": { metadata: { finalizers: [finalizer] } }
+          }),
+          created(post(maps, map({}, { name: `not-${name}`, finalizers: [finalizer] }))),
+          deleted(remove(`${maps}/not-${name}`, { propagationPolicy: "Background" })),
+          absent(`${maps}/not-${name}`, "api.delete/background")
+        ]
+      }
+    )
+  },
+  {
+    name: "A deletion of a collection removes the selected objects",
+    checks: [
+      ...Object.entries({ a: "web", b: "db", c: "web" }).map(([name, tier]) =>
+        created(post(leases, lease(name, { labels: { tier } })))
+      ),
+      answered(remove(`${leases}?labelSelector=tier=web`), "api.delete/collection", 200),
+      answered(get(leases), "api.list/items", 200, { "api.delete/collection": { items: [named("b")] } })
+    ]
+  },
+  {
+    name: "An object stays until its last finalizer is removed",
+    checks: [
+      created(post(maps, map({}, { finalizers: [first, second] }))),
+      deleted(kept("marked", remove(theMap)), {
+        "api.finalize/mark": {
+          kind: "ConfigMap",
+          metadata: { deletionTimestamp: present, deletionGracePeriodSeconds: 0 }
+        }
+      }),
+      refused(post(maps, map()), "api.create/taken", 409),
+      answered(put(theMap, map({}, { finalizers: [second] })), "api.finalize/kept", 200, {
+        "api.finalize/kept": { metadata: { deletionTimestamp: "{{marked.metadata.deletionTimestamp}}" } }
+      }),
+      answered(get(theMap), "api.finalize/remove", 200),
+      refused(merge(theMap, { metadata: { finalizers: [first, second] } }), "api.finalize/closed", 422),
+      patched(merge(theMap, { metadata: { finalizers: null } })),
+      absent(theMap, "api.finalize/remove")
+    ]
+  },
+  {
+    name: "Only the first deletion raises the generation",
+    checks: [
+      created(post(deployments, deployment({}, { finalizers: [first] }))),
+      ...[1, 2].map(() =>
+        deleted(remove(theDeployment), {
+          "api.finalize/mark": { metadata: { deletionTimestamp: present } },
+          "api.finalize/generation": { metadata: { generation: 2 } }
+        })
+      )
+    ]
+  }
+]
+
+export const gracePeriods: ReadonlyArray<ProtocolSituation> = [
+  {
+    name: "The grace period of a bound pod only shrinks, and the pod is removed at 0",
+    checks: [
+      bound(),
+      deleted(kept("marked", remove(thePod)), {
+        "api.grace/period": period(600),
+        "api.grace/time": { metadata: { deletionTimestamp: { $after: "{{pod.metadata.creationTimestamp}}" } } }
+      }),
+      deleted(remove(thePod, { gracePeriodSeconds: 900 }), { "api.grace/shorten": period(600) }),
+      deleted(remove(thePod, { gracePeriodSeconds: 300 }), {
+        "api.grace/shorten": period(300),
+        "api.grace/earlier": {
+          metadata: {
+            deletionTimestamp: {
+              $after: "{{pod.metadata.creationTimestamp}}",
+              $not: {
+                $anyOf: ["{{marked.metadata.deletionTimestamp}}", { $after: "{{marked.metadata.deletionTimestamp}}" }]
+              }
+            }
+          }
+        }
+      }),
+      deleted(remove(thePod, { gracePeriodSeconds: 0 }), { "api.delete/response": { kind: "Pod" } }),
+      absent(thePod, "api.grace/remove")
+    ]
+  },
+  {
+    name: "A pod that loses its last finalizer stays for the grace period of the request",
+    checks: [
+      bound({ finalizers: [first] }),
+      deleted(remove(thePod, { gracePeriodSeconds: 900 }), { "api.grace/period": period(900) }),
+      patched(merge(thePod, { metadata: { finalizers: null } })),
+      answered(get(thePod), "api.finalize/remove", 200)
+    ]
+  },
+  {
+    name: "A pod that is not bound, or is finished, gets no grace period",
+    checks: [
+      created(post(pods, pod("web"))),
+      deleted(remove(thePod, { gracePeriodSeconds: 600 })),
+      absent(thePod, "api.grace/none"),
+      bound(),
+      answered(merge(`${thePod}/status`, { status: { phase: "Succeeded" } }), "api.status/store", 200),
+      deleted(remove(thePod)),
+      absent(thePod, "api.grace/none")
+    ]
+  }
+]

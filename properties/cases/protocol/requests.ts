@@ -1,0 +1,143 @@
+/** The requests, objects and checks that the cases of the API server's suite share. */
+import type { ApiServerRequirement } from "#model/steps/api-server.ts"
+import { caseId } from "#properties/cases/case.ts"
+import type { Demands, Exchange, HttpCall } from "#properties/cases/protocol/case.ts"
+
+type Fields = Readonly<Record<string, unknown>>
+
+export const maps = `/api/v1/namespaces/${caseId}/configmaps`
+export const pods = `/api/v1/namespaces/${caseId}/pods`
+export const deployments = `/apis/apps/v1/namespaces/${caseId}/deployments`
+export const budgets = `/apis/policy/v1/namespaces/${caseId}/poddisruptionbudgets`
+/** No controller adds a Lease to a namespace, so the lists and the watches use these. */
+export const leases = `/apis/coordination.k8s.io/v1/namespaces/${caseId}/leases`
+
+/** All resources that the cases write. */
+export const writtenResources: ReadonlyArray<string> = [
+  "configmaps",
+  "deployments",
+  "leases",
+  "poddisruptionbudgets",
+  "pods",
+  "serviceaccounts"
+]
+
+const sending =
+  (method: string, contentType: string) =>
+  (path: string, body: unknown = {}): HttpCall => ({ method, path, contentType, body })
+
+export const get = (path: string): HttpCall => ({ method: "GET", path })
+export const post = sending("POST", "application/json")
+export const put = sending("PUT", "application/json")
+export const remove = sending("DELETE", "application/json")
+export const merge = sending("PATCH", "application/merge-patch+json")
+export const strategic = sending("PATCH", "application/strategic-merge-patch+json")
+export const apply = sending("PATCH", "application/apply-patch+yaml")
+export const kept = (keep: string, request: HttpCall): HttpCall => ({ ...request, keep })
+
+export const answered = (
+  request: HttpCall,
+  requirement: ApiServerRequirement,
+  code: number,
+  has: Demands = {}
+): Exchange => ({
+  request,
+  requirement,
+  code,
+  has
+})
+
+export const created = (request: HttpCall, has: Demands = {}): Exchange =>
+  answered(request, "api.create/store", 201, has)
+export const patched = (request: HttpCall, has: Demands = {}): Exchange =>
+  answered(request, "api.patch/apply", 200, has)
+export const deleted = (request: HttpCall, has: Demands = {}): Exchange =>
+  answered(request, "api.delete/remove", 200, has)
+export const read = (path: string, has: Demands): Exchange => answered(get(path), "api.get/current", 200, has)
+
+const reasons: Readonly<Record<number, string>> = {
+  400: "BadRequest",
+  404: "NotFound",
+  409: "Conflict",
+  415: "UnsupportedMediaType",
+  422: "Invalid",
+  429: "TooManyRequests",
+  504: "Timeout"
+}
+
+/** Also checks the Status of the error. */
+export const refused = (
+  request: HttpCall,
+  requirement: ApiServerRequirement,
+  code: number,
+  has: Demands = {}
+): Exchange =>
+  answered(request, requirement, code, {
+    "api.error/status": { kind: "Status", apiVersion: "v1", status: "Failure", code },
+    ...(requirement === "api.create/taken"
+      ? { [requirement]: { reason: "AlreadyExists" } }
+      : { "api.error/reason": { reason: reasons[code] } }),
+    ...has
+  })
+
+/** The requirement is why the object must not exist. */
+export const absent = (path: string, requirement: ApiServerRequirement): Exchange =>
+  refused(get(path), requirement, 404)
+
+export const present = { $not: null }
+export const named = (name: string, metadata: Fields = {}): Fields => ({ metadata: { name, ...metadata } })
+export const versionOf = (name: string): string => `{{${name}.metadata.resourceVersion}}`
+
+export const map = (data: Fields = {}, metadata: Fields = {}): Fields => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  ...named("map", metadata),
+  data
+})
+
+export const lease = (name: string, metadata: Fields = {}): Fields => ({
+  apiVersion: "coordination.k8s.io/v1",
+  kind: "Lease",
+  ...named(name, metadata),
+  spec: { holderIdentity: "first" }
+})
+
+export const container = (name: string, fields: Fields = {}): Fields => ({
+  name,
+  image: "web:1",
+  securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+  ...fields
+})
+
+/** It meets the level "restricted" of Pod Security, and no scheduler takes it. */
+const podSpec = {
+  schedulerName: "plimsoll-none",
+  securityContext: { runAsNonRoot: true, seccompProfile: { type: "RuntimeDefault" } },
+  containers: [container("main")]
+}
+
+/** No Node has this name. */
+export const noNode = `${caseId}-none`
+
+export const pod = (name: string, spec: Fields = {}, metadata: Fields = {}): Fields => ({
+  apiVersion: "v1",
+  kind: "Pod",
+  ...named(name, metadata),
+  spec: { ...podSpec, ...spec }
+})
+
+/** It is paused, so a controller creates nothing for it. */
+export const deployment = (spec: Fields = {}, metadata: Fields = {}): Fields => ({
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  ...named("web", metadata),
+  spec: {
+    paused: true,
+    selector: { matchLabels: { app: "web" } },
+    template: { metadata: { labels: { app: "web" } }, spec: { ...podSpec, ...spec } }
+  }
+})
+
+export const theMap = `${maps}/map`
+export const theDeployment = `${deployments}/web`
+export const withContainers = (containers: unknown): Fields => ({ spec: { template: { spec: { containers } } } })

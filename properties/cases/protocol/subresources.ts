@@ -1,0 +1,134 @@
+/** The cases of the subresources status, scale, binding and eviction. */
+import type { HttpCall, ProtocolSituation } from "#properties/cases/protocol/case.ts"
+import {
+  absent,
+  answered,
+  budgets,
+  created,
+  deleted,
+  deployment,
+  deployments,
+  get,
+  kept,
+  merge,
+  named,
+  noNode,
+  patched,
+  pod,
+  pods,
+  post,
+  read,
+  refused,
+  remove,
+  theDeployment
+} from "#properties/cases/protocol/requests.ts"
+
+const thePod = `${pods}/web`
+const scale = `${theDeployment}/scale`
+const binding = (name: string): HttpCall =>
+  post(`${pods}/${name}/binding`, {
+    apiVersion: "v1",
+    kind: "Binding",
+    ...named(name),
+    target: { kind: "Node", name: noNode }
+  })
+const eviction = post(`${thePod}/eviction`, { apiVersion: "policy/v1", kind: "Eviction", ...named("web") })
+const labels = { app: "web" }
+const budget = {
+  apiVersion: "policy/v1",
+  kind: "PodDisruptionBudget",
+  ...named("web"),
+  spec: { minAvailable: 1, selector: { matchLabels: labels } }
+}
+const ready = { phase: "Running", conditions: [{ type: "Ready", status: "True" }] }
+
+export const subresources: ReadonlyArray<ProtocolSituation> = [
+  {
+    name: "The status and the spec are written apart",
+    checks: [
+      created(post(pods, pod("web"))),
+      answered(
+        merge(`${thePod}/status`, { spec: { activeDeadlineSeconds: 900 }, status: { message: "first" } }),
+        "api.status/store",
+        200,
+        {
+          "api.status/store": { status: { message: "first" } },
+          "api.status/spec": { spec: { activeDeadlineSeconds: null } }
+        }
+      ),
+      patched(merge(thePod, { spec: { activeDeadlineSeconds: 600 }, status: { message: "second" } }), {
+        "api.merge/maps": { spec: { activeDeadlineSeconds: 600 } },
+        "api.status/kept": { status: { message: "first" } }
+      })
+    ]
+  },
+  {
+    name: "A Scale shows and sets the replicas of its workload",
+    checks: [
+      created(kept("web", post(deployments, deployment()))),
+      answered(get(scale), "api.scale/read", 200, {
+        "api.scale/read": {
+          apiVersion: "autoscaling/v1",
+          kind: "Scale",
+          ...named("web", { uid: "{{web.metadata.uid}}" }),
+          spec: { replicas: 1 },
+          status: { replicas: 0, selector: "app=web" }
+        }
+      }),
+      answered(merge(scale, { spec: { replicas: 3 } }), "api.scale/write", 200),
+      read(theDeployment, {
+        "api.scale/write": { spec: { replicas: 3 } },
+        "api.update/generation": { metadata: { generation: 2 } }
+      })
+    ]
+  },
+  {
+    name: "A Binding sets the node of a pod, but only once",
+    checks: [
+      created(post(pods, pod("web"))),
+      answered(binding("web"), "api.bind/node", 201),
+      read(thePod, {
+        "api.bind/node": { spec: { nodeName: noNode } },
+        "api.bind/condition": { status: { conditions: { $includes: [{ type: "PodScheduled", status: "True" }] } } }
+      }),
+      refused(binding("web"), "api.bind/refuse", 409)
+    ]
+  },
+  {
+    name: "A pod with a scheduling gate, or a terminating one, is not bound",
+    checks: [
+      created(post(pods, pod("gated", { schedulingGates: [{ name: "plimsoll.test/gate" }] }))),
+      refused(binding("gated"), "api.bind/refuse", 409),
+      created(post(pods, pod("web", {}, { finalizers: ["plimsoll.test/held"] }))),
+      deleted(remove(thePod)),
+      refused(binding("web"), "api.bind/refuse", 409)
+    ]
+  },
+  {
+    name: "An Eviction deletes a ready pod only if no budget forbids that",
+    checks: [
+      created(post(pods, pod("web", {}, { labels }))),
+      answered(merge(`${thePod}/status`, { status: ready }), "api.status/store", 200),
+      created(post(budgets, budget)),
+      refused(eviction, "api.evict/budget", 429),
+      deleted(remove(`${budgets}/web`)),
+      answered(eviction, "api.evict/delete", 201),
+      absent(thePod, "api.evict/delete")
+    ]
+  },
+  {
+    name: "An evicted pod gets its grace period and the condition DisruptionTarget",
+    checks: [
+      created(post(pods, pod("web", { nodeName: noNode }))),
+      answered(eviction, "api.evict/delete", 201),
+      read(thePod, {
+        "api.evict/delete": { metadata: { deletionGracePeriodSeconds: 30 } },
+        "api.evict/condition": {
+          status: {
+            conditions: { $includes: [{ type: "DisruptionTarget", status: "True", reason: "EvictionByEvictionAPI" }] }
+          }
+        }
+      })
+    ]
+  }
+]

@@ -1,0 +1,237 @@
+/** The cases of errors, creations, updates and dry runs. */
+import { caseId } from "#properties/cases/case.ts"
+import type { ProtocolSituation } from "#properties/cases/protocol/case.ts"
+import {
+  absent,
+  answered,
+  created,
+  deleted,
+  deployment,
+  deployments,
+  get,
+  kept,
+  lease,
+  leases,
+  map,
+  maps,
+  merge,
+  patched,
+  pod,
+  pods,
+  post,
+  present,
+  put,
+  read,
+  refused,
+  remove,
+  theDeployment,
+  theMap,
+  versionOf,
+  withContainers
+} from "#properties/cases/protocol/requests.ts"
+
+const otherUid = "00000000-0000-4000-8000-000000000000"
+const longAgo = "2020-01-01T00:00:00Z"
+const details = { name: "web", group: "apps", kind: "deployments" }
+
+export const errors: ReadonlyArray<ProtocolSituation> = [
+  {
+    name: "A request for a missing object gets a Status that names it",
+    checks: [get(theDeployment), put(theDeployment, deployment()), merge(theDeployment), remove(theDeployment)].map(
+      (request) => refused(request, "api.error/missing", 404, { "api.error/details": { details } })
+    )
+  },
+  {
+    name: "An invalid object is refused with each of its causes",
+    checks: [
+      refused(post(pods, pod("web", { containers: [], activeDeadlineSeconds: 0 })), "api.error/invalid", 422, {
+        "api.error/causes": {
+          details: {
+            causes: {
+              $includes: [
+                { field: "spec.containers", reason: "FieldValueRequired" },
+                { field: "spec.activeDeadlineSeconds", reason: "FieldValueInvalid" }
+              ]
+            }
+          }
+        }
+      }),
+      absent(`${pods}/web`, "api.error/invalid")
+    ]
+  },
+  {
+    name: "An update that changes an immutable field is refused",
+    checks: [
+      created(post(maps, { ...map({ key: "1" }), immutable: true })),
+      refused(merge(theMap, { data: { key: "2" } }), "api.error/invalid", 422, {
+        "api.error/causes": { details: { causes: [{ field: "data", reason: "FieldValueForbidden" }] } }
+      }),
+      read(theMap, { "api.error/invalid": { data: { key: "1" } } })
+    ]
+  },
+  {
+    name: "A field of the wrong type is refused, and an unknown one only by strict validation",
+    checks: [
+      refused(post(maps, map({ key: 1 })), "api.error/type", 400),
+      refused(post(`${maps}?fieldValidation=Strict`, { ...map(), unknown: 1 }), "api.error/strict", 400),
+      answered(post(maps, { ...map(), unknown: 1 }), "api.error/unknown", 201, {
+        "api.error/unknown": { unknown: null }
+      })
+    ]
+  }
+]
+
+export const creations: ReadonlyArray<ProtocolSituation> = [
+  {
+    name: "A new object gets its identity from the server",
+    checks: [
+      created(kept("first", post(maps, map({ key: "1" }, { uid: otherUid, creationTimestamp: longAgo }))), {
+        "api.create/store": { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "map" }, data: { key: "1" } },
+        "api.create/namespace": { metadata: { namespace: caseId } },
+        "api.create/uid": { metadata: { uid: { $not: { $anyOf: [null, otherUid] } } } },
+        "api.create/time": {
+          metadata: { creationTimestamp: { $after: longAgo, $matches: "T\\d\\d:\\d\\d:\\d\\dZ$" } }
+        },
+        "api.create/generation": { metadata: { generation: null } },
+        "api.version/new": { metadata: { resourceVersion: { $above: "0" } } }
+      }),
+      read(theMap, { "api.get/current": { metadata: { resourceVersion: versionOf("first") }, data: { key: "1" } } }),
+      deleted(remove(theMap)),
+      created(post(maps, map()), { "api.create/uid": { metadata: { uid: { $not: "{{first.metadata.uid}}" } } } })
+    ]
+  },
+  {
+    name: "A new object gets its defaults, its first status and its generation",
+    checks: [
+      created(post(deployments, { ...deployment(), status: { replicas: 3 } }), {
+        "api.create/defaults": { spec: { replicas: 1, revisionHistoryLimit: 10, strategy: { type: "RollingUpdate" } } },
+        "api.create/status": { status: { replicas: null } },
+        "api.create/generation": { metadata: { generation: 1 } }
+      }),
+      created(post(pods, { ...pod("web"), status: { phase: "Running" } }), {
+        "api.create/defaults": { spec: { restartPolicy: "Always", terminationGracePeriodSeconds: 30 } },
+        "api.create/status": { status: { phase: "Pending" } }
+      })
+    ]
+  },
+  {
+    name: "A name is generated from a prefix",
+    checks: [
+      ["map-", "^map-[a-z0-9]{5}$"],
+      ["a".repeat(70), "^a{58}[a-z0-9]{5}$"]
+    ].map(([generateName, $matches]) =>
+      answered(post(maps, { ...map(), metadata: { generateName } }), "api.create/name", 201, {
+        "api.create/name": { metadata: { name: { $matches } } }
+      })
+    )
+  },
+  {
+    name: "A name that is taken is refused",
+    checks: [
+      created(post(deployments, deployment())),
+      refused(post(deployments, deployment()), "api.create/taken", 409, { "api.error/details": { details } })
+    ]
+  },
+  {
+    name: "An object for another namespace, or for a missing one, is refused",
+    checks: [
+      refused(post(maps, map({}, { namespace: `${caseId}-missing` })), "api.create/mismatch", 400),
+      refused(post(`/api/v1/namespaces/${caseId}-missing/configmaps`, map()), "api.create/no-namespace", 404)
+    ]
+  }
+]
+
+const unchanged = { "api.version/unchanged": { metadata: { resourceVersion: versionOf("first") } } }
+
+export const updates: ReadonlyArray<ProtocolSituation> = [
+  {
+    name: "An update replaces the object, and keeps its identity",
+    checks: [
+      created(kept("first", post(maps, map({ a: "1" })))),
+      answered(
+        put(theMap, map({ b: "2" }, { resourceVersion: versionOf("first"), creationTimestamp: longAgo })),
+        "api.update/replace",
+        200,
+        {
+          "api.update/replace": { data: { a: null, b: "2" } },
+          "api.update/identity": {
+            metadata: { uid: "{{first.metadata.uid}}", creationTimestamp: "{{first.metadata.creationTimestamp}}" }
+          },
+          "api.version/new": { metadata: { resourceVersion: { $above: versionOf("first") } } }
+        }
+      ),
+      read(theMap, { "api.get/current": { data: { a: null, b: "2" } } })
+    ]
+  },
+  {
+    name: "A write that changes nothing keeps the resourceVersion",
+    checks: [
+      created(kept("first", post(maps, map({ key: "1" })))),
+      answered(
+        put(theMap, map({ key: "1" }, { resourceVersion: versionOf("first") })),
+        "api.update/replace",
+        200,
+        unchanged
+      ),
+      patched(merge(theMap, { data: { key: "1" } }), unchanged)
+    ]
+  },
+  {
+    name: "An update for another name or another uid is refused",
+    checks: [
+      created(post(maps, map())),
+      refused(put(theMap, map({ key: "1" }, { name: "other" })), "api.update/name", 400),
+      refused(put(theMap, map({ key: "1" }, { uid: otherUid })), "api.update/uid", 409)
+    ]
+  },
+  {
+    name: "The kind decides whether an update needs a resourceVersion, and whether it creates",
+    checks: [
+      created(post(maps, map())),
+      answered(put(theMap, map({ key: "1" })), "api.update/unconditional", 200),
+      answered(put(`${leases}/a`, lease("a")), "api.update/absent", 201),
+      refused(put(`${leases}/a`, lease("a")), "api.update/conditional", 422)
+    ]
+  },
+  {
+    name: "The generation of a Deployment follows its spec and its annotations, but not its labels",
+    checks: [
+      created(post(deployments, deployment())),
+      ...[
+        { metadata: { labels: { a: "1" }, generation: 9 } },
+        withContainers([{ name: "main", image: "web:2" }]),
+        { metadata: { annotations: { a: "1" } } }
+      ].map((change, index) =>
+        patched(merge(theDeployment, change), { "api.update/generation": { metadata: { generation: index + 1 } } })
+      )
+    ]
+  }
+]
+
+export const dryRuns: ReadonlyArray<ProtocolSituation> = [
+  {
+    name: "A dry run of a creation answers with the object, and stores nothing",
+    checks: [
+      answered(post(`${deployments}?dryRun=All`, deployment()), "api.dry/response", 201, {
+        "api.dry/response": { metadata: { uid: present, resourceVersion: null }, spec: { replicas: 1 } }
+      }),
+      absent(theDeployment, "api.dry/nothing")
+    ]
+  },
+  {
+    name: "A dry run of an update, a patch or a deletion is checked, and stores nothing",
+    checks: [
+      created(kept("first", post(maps, map({ key: "1" })))),
+      refused(post(`${maps}?dryRun=All`, map()), "api.create/taken", 409),
+      ...[put, merge].map((write) =>
+        answered(write(`${theMap}?dryRun=All`, map({ key: "2" })), "api.dry/response", 200, {
+          "api.dry/response": { metadata: { resourceVersion: versionOf("first") }, data: { key: "2" } }
+        })
+      ),
+      answered(remove(theMap, { dryRun: ["All"] }), "api.dry/response", 200),
+      answered(get(theMap), "api.dry/nothing", 200, {
+        "api.dry/nothing": { metadata: { resourceVersion: versionOf("first") }, data: { key: "1" } }
+      })
+    ]
+  }
+]

@@ -1,0 +1,129 @@
+/** Finds the fields that a user's property read when it was violated. The explanation of the violation follows them. */
+import type { Line } from "#model/events.ts"
+import type { ApiObject, Resource } from "#model/kinds.ts"
+import type { History } from "#properties/framework/history.ts"
+import type { Property } from "#properties/framework/property.ts"
+import { withoutComments } from "#properties/framework/property/callback-source.ts"
+import { Contexts } from "#properties/framework/property/declaration.ts"
+import {
+  callbacksOf,
+  isApiObject,
+  observed,
+  type Observer,
+  type Place,
+  Proxies
+} from "#properties/framework/property/observation.ts"
+import { isViolation } from "#properties/framework/property/violation.ts"
+import { isBuiltIn } from "#harness/checks/built-in.ts"
+import type { Broken, ObjectRead } from "#harness/checks/violation.ts"
+
+/** ASSUMED: a callback that reads more objects has searched a list, and the last ones are no better than the first. */
+const objects_max = 50
+
+type Path = Place["path"]
+
+/** The type of the condition that the path is in. */
+const conditionAt = (object: ApiObject, [first, second, index]: Path): string | undefined => {
+  if (first !== "status" || second !== "conditions" || typeof index !== "number") return undefined
+  const { status } = object as { readonly status: { readonly conditions: ReadonlyArray<{ readonly type: string }> } }
+  return status.conditions[index]?.type
+}
+
+/**
+ * A callback passes over many conditions to find one. That is the one which its source names. If a function with an
+ * unknown source does the search, it is Ready or the last one that was read.
+ */
+const withoutPassedConditions = (
+  object: ApiObject,
+  paths: ReadonlyArray<Path>,
+  source: string
+): ReadonlyArray<Path> => {
+  const types = paths.flatMap((path) => conditionAt(object, path) ?? [])
+  const named = types.filter((type) => new RegExp(`["'\`]${type.replaceAll(/\W/g, ".")}["'\`]`).test(source))
+  const wanted = named.length > 0 ? named : ["Ready", types.at(-1)]
+  return paths.filter((path) => [undefined, ...wanted].includes(conditionAt(object, path)))
+}
+
+/** Keeps the reads of the last case, which is the violated one. */
+class LastCase implements Observer {
+  readonly #paths = new Map<ApiObject, Map<string, Place["path"]>>()
+  readonly #removed = new Set<string>()
+  readonly #history: History
+
+  constructor(history: History) {
+    this.#history = history
+  }
+
+  begin(subject: object): boolean {
+    this.#paths.clear()
+    this.#removed.clear()
+    if (isApiObject(subject)) this.#paths.set(subject, new Map())
+    return true
+  }
+
+  read({ path, root }: Place): void {
+    if (!isApiObject(root)) return
+    const paths = this.#paths.get(root) ?? new Map<string, Place["path"]>()
+    // A field stands for itself only until a part of it is read.
+    for (let length = 1; length < path.length; length++) paths.delete(path.slice(0, length).join("\n"))
+    const key = path.join("\n")
+    if (![...paths.keys()].some((other) => other.startsWith(`${key}\n`))) paths.set(key, path)
+    this.#paths.set(root, paths)
+  }
+
+  lookedUp(): void {}
+
+  missed(resource: string, keyOrUid: string): void {
+    const stored = this.#history.now[resource as Resource]
+    const last = stored.known(keyOrUid) ?? [...stored.history(keyOrUid)].find(({ object }) => object)?.object
+    if (last !== undefined) this.#removed.add(last.metadata.uid)
+  }
+
+  premise(): void {}
+
+  /** `source` is that of the callbacks. */
+  reads(source: string): ReadonlyArray<ObjectRead> {
+    const removed = [...this.#removed].slice(0, objects_max).map((uid) => ({ uid, paths: [] }))
+    const existing = [...this.#paths].slice(0, objects_max).map(([object, paths]) => ({
+      uid: object.metadata.uid,
+      resourceVersion: object.metadata.resourceVersion,
+      paths: withoutPassedConditions(object, [...paths.values()], source)
+    }))
+    return [...existing, ...removed]
+  }
+}
+
+/** Evaluates the violated case once more. */
+const evaluate = (property: Property, broken: Broken, history: History, observer: Observer): void => {
+  const watched = observed(property, observer)
+  const { check, detail, each, while: premise } = callbacksOf(property)!
+  if (watched.kind === "eventually") return void watched.make(history).holds()
+  // An `always` property may also be violated at the change of another object that it has read.
+  if (watched.kind === "always" && broken.line !== undefined && isViolation(watched.make(history)(broken.line))) return
+  const subject = history.now[each as Resource]?.get(broken.objects[0]?.uid ?? "")
+  if (subject === undefined) return
+  const proxies = new Proxies(observer)
+  const context = proxies.ofContext(new Contexts(property, history).current())
+  observer.begin(subject)
+  premise?.(proxies.ofRoot(subject), context)
+  check?.(proxies.ofRoot(subject), context)
+  detail?.(proxies.ofRoot(subject), context)
+}
+
+/** The history must be as of the violation. */
+export const withReads = <B extends Broken & { readonly line?: Line }>(
+  broken: B,
+  property: Property,
+  history: History
+): B => {
+  const callbacks = callbacksOf(property)
+  if (isBuiltIn(property) || callbacks === undefined) return broken
+  const observer = new LastCase(history)
+  try {
+    evaluate(property, broken, history, observer)
+  } catch {
+    // A callback may depend on its earlier calls. The violation stands, with what was read before the exception.
+  }
+  const reads = observer.reads(withoutComments([callbacks.while, callbacks.check].join("\n")))
+  return reads.length === 0 ? broken : { ...broken, reads }
+}

@@ -1,0 +1,110 @@
+/** Finds out whether a user's claim reads a field that Kubernetes writes and Plimsoll does not, or a stand-in. */
+import type { ApiObject } from "#model/kinds.ts"
+import { unwrittenFields } from "#model/objects/fields/unwritten.ts"
+import { secretReadText } from "#properties/framework/expectations/hidden-values.ts"
+import { WatchedContents } from "#harness/checks/watched-contents.ts"
+import { watchedSecret } from "#harness/checks/watched-secrets.ts"
+
+type Fields = Record<string, unknown>
+
+/** The unwritten fields at and below one place in an object. */
+interface Place {
+  /** By the field's name: its kind and path. */
+  readonly fields: Map<string, string>
+  readonly below: Map<string, Place>
+}
+
+const newPlace = (): Place => ({ fields: new Map(), below: new Map() })
+
+const placeOf = (kind: string, paths: ReadonlyArray<string>): Place => {
+  const root = newPlace()
+  for (const path of paths) {
+    const names = path.replaceAll("[]", "").split(".")
+    let place = root
+    for (const name of names.slice(0, -1)) {
+      if (!place.below.has(name)) place.below.set(name, newPlace())
+      place = place.below.get(name)!
+    }
+    place.fields.set(names.at(-1)!, `${path} of a ${kind}`)
+  }
+  return root
+}
+
+const places: ReadonlyMap<string, Place> = new Map(
+  Array.from(unwrittenFields, ([kind, paths]) => [kind, placeOf(kind, paths)])
+)
+
+/** It takes the place of the result of a claim that has read such a field. */
+export class UnwrittenRead {
+  readonly #message: string
+
+  constructor(message: string) {
+    this.#message = message
+  }
+
+  get message(): string {
+    return this.#message
+  }
+}
+
+export class UnwrittenReads {
+  /** A part that two versions of an object share stays shared. */
+  readonly #copies = new WeakMap<object, unknown>()
+  /** Says which unwritten field or stand-in the running claim has read first. */
+  #read: string | undefined
+  readonly #contents = new WatchedContents((why) => void (this.#read ??= why))
+
+  /** The object with a getter for each hidden value of a ConfigMap or of `env`. */
+  withWatchedContents(object: ApiObject): ApiObject {
+    return this.#contents.of(object)
+  }
+
+  /** The object with a getter for each unwritten field that it lacks. The getters are not enumerable. */
+  watched(object: ApiObject): ApiObject {
+    if (object.kind === "Secret") {
+      const onRead = (): void => void (this.#read ??= secretReadText(object))
+      if (!this.#copies.has(object)) this.#copies.set(object, watchedSecret(object, onRead))
+      return this.#copies.get(object) as ApiObject
+    }
+    const place = places.get(object.kind)
+    return place === undefined ? object : (this.#withGetters(object, place) as ApiObject)
+  }
+
+  /** Evaluates a claim about watched objects. */
+  resultOf<Result>(evaluate: () => Result): Result | UnwrittenRead {
+    this.#takeRead()
+    try {
+      const result = evaluate()
+      if (this.#read === undefined) return result
+    } catch (error) {
+      // The claim may rely on the field's presence.
+      if (this.#read === undefined) throw error
+    }
+    return new UnwrittenRead(this.#takeRead()!)
+  }
+
+  #takeRead(): string | undefined {
+    const read = this.#read
+    this.#read = undefined
+    return read
+  }
+
+  #withGetters(value: unknown, place: Place): unknown {
+    if (typeof value !== "object" || value === null) return value
+    if (!this.#copies.has(value)) {
+      const copy = Array.isArray(value) ? value.map((item) => this.#withGetters(item, place)) : this.#copy(value, place)
+      this.#copies.set(value, copy)
+    }
+    return this.#copies.get(value)
+  }
+
+  #copy(value: object, { below, fields }: Place): Fields {
+    const copy: Fields = { ...value }
+    for (const [name, place] of below) if (name in copy) copy[name] = this.#withGetters(copy[name], place)
+    for (const [name, field] of fields) {
+      const get = (): void => void (this.#read ??= `it reads ${field}, which Kubernetes writes and Plimsoll does not`)
+      if (!(name in copy)) Object.defineProperty(copy, name, { get })
+    }
+    return copy
+  }
+}

@@ -1,0 +1,66 @@
+/**
+ * The objects as users' properties get them. They differ from the committed ones only in fields that are not
+ * enumerable: an omitted count is 0, and a field that Plimsoll does not write notes which property reads it. So does a
+ * hidden value.
+ */
+import type { Line } from "#model/events.ts"
+import { withZeroCounts } from "#model/objects/omitted-counts.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { isChange } from "#properties/framework/history.ts"
+import { UnknownRead } from "#properties/framework/property/reads.ts"
+import type { Monitor } from "#harness/checks/monitor.ts"
+import { UnwrittenRead, UnwrittenReads } from "#harness/checks/unwritten-reads.ts"
+
+/** Release 0.9.0 stored the zeros that the controllers of these kinds report, and its properties rely on them. */
+const kindsWithZeros: ReadonlySet<string> = new Set(["DaemonSet", "ReplicaSet", "ReplicationController", "StatefulSet"])
+
+const hasReportedCounts = (object: ApiObject): boolean =>
+  kindsWithZeros.has(object.kind) && "observedGeneration" in Object(Reflect.get(object, "status"))
+
+export class UserView {
+  readonly #reads = new UnwrittenReads()
+  /** False for a recording of a real cluster, in which an absent field is really absent. */
+  #isOwnRun = false
+
+  readonly of = (line: Line): Line => {
+    const { event } = line
+    if (event.type === "run.started") this.#isOwnRun = true
+    if (!isChange(event)) return line
+    const object = this.#ofObject(event.object as ApiObject)
+    const previous = event.type === "object.updated" && this.#ofObject(event.previous as ApiObject)
+    if (object === event.object && (!previous || previous === event.previous)) return line
+    return { ...line, event: { ...event, object, ...(previous && { previous }) } } as Line
+  }
+
+  /** Once the monitor has read an unwritten field or an unknown resource, it gives up and claims nothing. */
+  guard(monitor: Monitor, giveUp: (cause: string) => void): void {
+    let hasGivenUp = false
+    const guarded = <Result>(evaluate: () => Result): Result | undefined => {
+      if (hasGivenUp) return undefined
+      const result = this.#resultOf(evaluate)
+      if (!(result instanceof UnwrittenRead || result instanceof UnknownRead)) return result
+      hasGivenUp = true
+      giveUp(result.message)
+      return undefined
+    }
+    const { holds, onEvent, open } = monitor
+    monitor.onEvent = (line) => guarded(() => onEvent(line))
+    monitor.open = () => guarded(() => [...open()]) ?? []
+    monitor.holds = () => guarded(holds)
+  }
+
+  #resultOf<Result>(evaluate: () => Result): Result | UnwrittenRead | UnknownRead {
+    try {
+      return this.#reads.resultOf(evaluate)
+    } catch (error) {
+      if (error instanceof UnknownRead) return error
+      throw error
+    }
+  }
+
+  #ofObject(committed: ApiObject): ApiObject {
+    const object = this.#reads.withWatchedContents(committed)
+    if (hasReportedCounts(object)) return withZeroCounts(object)
+    return this.#isOwnRun ? this.#reads.watched(object) : object
+  }
+}

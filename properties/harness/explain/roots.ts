@@ -1,0 +1,55 @@
+/** Finds the steps and faults at which a chain ends. */
+import type { Line } from "#model/events.ts"
+import { machinesOf } from "#properties/framework/faults.ts"
+import { type Reason, whenText } from "#harness/explain/link.ts"
+import { actionText, stepsIn } from "#harness/explain/steps.ts"
+
+type Lines = ReadonlyArray<Line>
+
+const isRoot = ({ event }: Line): boolean =>
+  event.type === "fault.injected" || event.type === "step.began" || event.type === "operation.invoked"
+
+/** A process's timers have its start as their cause, so an older event explains nothing. */
+const directCause_ms = 1_000
+
+/** The step or fault from which the event follows directly, if there is one. */
+export const causeOf = (effect: Line, lines: Lines, within_ms = directCause_ms): Lines => {
+  for (let line = effect; line.cause !== undefined && line.cause < line.seq;) {
+    line = lines[line.cause]!
+    if (effect.at_ms - line.at_ms > within_ms) break
+    if (isRoot(line)) return [line]
+  }
+  return []
+}
+
+/** The step or operation that has requested a commit, or from which it follows. A drain takes any time. */
+export const rootOfCommit = (commit: Line, lines: Lines): Lines => {
+  const isByUser = "writer" in commit.event && commit.event.writer === "kubectl"
+  return causeOf(commit, lines, isByUser ? Infinity : directCause_ms)
+}
+
+/** The faults of a machine or a process that have not ended. */
+export const faultsOn = (target: string, lines: Lines): Lines => {
+  const active = new Map<string, Line>()
+  for (const line of lines) {
+    const { entity, event } = line
+    if (event.type === "fault.ended") active.delete(entity)
+    if (event.type !== "fault.injected") continue
+    const { fault } = event
+    if (machinesOf(fault).includes(target) || ("process" in fault && fault.process === target)) active.set(entity, line)
+  }
+  return [...active.values()]
+}
+
+/** A step has the number that the report gives it, and that `replay --omit` takes. */
+export const rootReason = (line: Line, lines: Lines): Reason => {
+  const { event, seq } = line
+  const cause = lines[line.cause ?? -1]
+  if (event.type === "fault.injected" && cause?.event.type === "step.began") return rootReason(cause, lines)
+  const number = stepsIn(lines).indexOf(line) + 1
+  const when = number === 0 ? `At ${whenText(line)}` : `Step ${number}, at ${whenText(line)}`
+  const says = `${when}: ${actionText(line, lines)}`
+  if (event.type === "fault.injected") return { basis: "fault", name: event.fault.type, seq, says }
+  if (event.type === "operation.invoked") return { basis: "step", name: event.operation.type, seq, says }
+  return { basis: "step", name: event.type === "step.began" ? event.step.type : undefined, seq, says }
+}

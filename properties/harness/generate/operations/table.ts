@@ -1,0 +1,73 @@
+/** The table of all kinds of operations. */
+import type { Operation } from "#model/events/operations.ts"
+import { roundedTime } from "#harness/generate/numbers.ts"
+import { finalization } from "#harness/generate/operations/finalize.ts"
+import { accountDeletion } from "#harness/generate/operations/service-account-delete.ts"
+import { anyObjectOperation } from "#harness/generate/operations/any-object.ts"
+import { budgetOperation } from "#harness/generate/operations/disruption-budgets.ts"
+import { setOperation } from "#harness/generate/operations/sets.ts"
+import { claimOperation } from "#harness/generate/operations/claims.ts"
+import { compaction } from "#harness/generate/operations/compaction.ts"
+import { deploymentOperation } from "#harness/generate/operations/deployments.ts"
+import { dependentCreation } from "#harness/generate/operations/dependent-create.ts"
+import { jobOperation } from "#harness/generate/operations/jobs.ts"
+import { sourceOperation } from "#harness/generate/operations/sources.ts"
+import { autoscalerOperation } from "#harness/generate/operations/autoscalers.ts"
+import { cronJobOperation } from "#harness/generate/operations/cron-jobs.ts"
+import { manifestOperation } from "#harness/generate/operations/static-pods.ts"
+import { namespaceOperation } from "#harness/generate/operations/namespaces.ts"
+import { cordoning } from "#harness/generate/operations/node-cordon.ts"
+import { nodeCreation } from "#harness/generate/operations/node-create.ts"
+import { draining } from "#harness/generate/operations/node-drain.ts"
+import { labelling } from "#harness/generate/operations/node-label.ts"
+import { tainting } from "#harness/generate/operations/node-taint.ts"
+import { openKindOperation } from "#harness/generate/operations/open-kinds.ts"
+import type { Act, OperationKind, OperationKinds } from "#harness/generate/operations/operation-kind.ts"
+import { podCreation } from "#harness/generate/operations/pod-create.ts"
+import { podDebugging } from "#harness/generate/operations/pod-debug.ts"
+import { podDeletion } from "#harness/generate/operations/pod-delete.ts"
+import { podLabelling } from "#harness/generate/operations/pod-label.ts"
+import { podUngating } from "#harness/generate/operations/pod-ungate.ts"
+import { readinessGateOperation } from "#harness/generate/operations/pod-readiness-gate.ts"
+import { podInterception } from "#harness/generate/operations/pod-intercept.ts"
+import { quotaOperation } from "#harness/generate/operations/quotas.ts"
+import { reading } from "#harness/generate/operations/read.ts"
+import { replicaSetChange } from "#harness/generate/operations/replica-set-change.ts"
+import { replicaSetCreation } from "#harness/generate/operations/replica-set-create.ts"
+import { replicaSetDeletion } from "#harness/generate/operations/replica-set-delete.ts"
+import { replacement } from "#harness/generate/operations/replace.ts"
+import { serviceChange } from "#harness/generate/operations/service-change.ts"
+import { serviceCreation } from "#harness/generate/operations/service-create.ts"
+import { serviceDeletion } from "#harness/generate/operations/service-delete.ts"
+import { sessionOperation } from "#harness/generate/operations/sessions.ts"
+import { settingsOperation } from "#harness/generate/operations/config-maps.ts"
+import { sliceOperation } from "#harness/generate/operations/endpoint-slices.ts"
+import { trafficOperation } from "#harness/generate/operations/traffic.ts"
+import { zoneOperation } from "#harness/generate/operations/zone.ts"
+import { etcdSession } from "#harness/generate/operations/etcd-session.ts"
+
+export const operationKinds: OperationKinds = {
+  ...replicaSetCreation, ...replicaSetChange, ...replicaSetDeletion, ...finalization, ...podCreation, ...podDeletion,
+  ...manifestOperation, ...podDebugging, ...podLabelling, ...podUngating, ...readinessGateOperation, ...podInterception,
+  ...reading, ...sourceOperation, ...autoscalerOperation, ...cronJobOperation,
+  ...cordoning, ...tainting, ...labelling, ...nodeCreation,
+  ...zoneOperation, ...namespaceOperation, ...accountDeletion, ...trafficOperation, ...jobOperation,
+  ...dependentCreation, ...deploymentOperation, ...serviceCreation, ...serviceChange, ...serviceDeletion,
+  ...sliceOperation, ...draining, ...budgetOperation, ...quotaOperation, ...replacement,
+  ...setOperation, ...compaction, ...etcdSession, ...anyObjectOperation,
+  ...claimOperation, ...openKindOperation, ...settingsOperation, ...sessionOperation
+}
+const kindOf = (operation: Operation): OperationKind<Operation> =>
+  operationKinds[operation.type] as unknown as OperationKind<Operation>
+
+/** The API calls of one operation. */
+export const perform = (operation: Operation): Act => kindOf(operation).act(operation)
+
+/** Shrink candidates, most aggressive first: those of the kind, a rounder time, no delay. */
+export const simplerOperation = (operation: Operation): ReadonlyArray<Operation> => {
+  const { at_ms, upon } = operation
+  const forms = [...kindOf(operation).simpler?.(operation) ?? []]
+  if (roundedTime(at_ms) !== at_ms) forms.push({ ...operation, at_ms: roundedTime(at_ms) })
+  if (upon !== undefined && upon.delay_ms > 0) forms.push({ ...operation, upon: { ...upon, delay_ms: 0 } })
+  return forms
+}

@@ -1,0 +1,88 @@
+/** Reads the options of `Cluster.layer`, which are the settings of a scenario, and opens the session. */
+import { fileURLToPath } from "node:url"
+import { builtInResources } from "#model/kinds/catalogue.ts"
+import type { Property } from "#properties/framework/property.ts"
+import { Session } from "#harness/library/effect/session.ts"
+import * as option from "#harness/library/options.ts"
+import { plainData } from "#harness/library/scenario-test.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { validated } from "#harness/options/user-properties.ts"
+import { withStandIns } from "#harness/manifests/application/secrets.ts"
+import { loadScenario } from "#harness/modes/scenario/load.ts"
+import { checksOf } from "#harness/modes/scenario/play.ts"
+import { Settings } from "#harness/scenario/schema.ts"
+
+type Source = string | URL | object
+/** Paths, URLs or objects, as `manifests` in a scenario. */
+export type Manifests = Source | ReadonlyArray<Source>
+
+const leftOut = ["from", "controllerFaults"] as const
+type Replaced = "cluster" | "manifests" | "properties"
+
+export interface LayerOptions extends Omit<typeof Settings.Type, Replaced | (typeof leftOut)[number]> {
+  /** Deployed before the first step (default: none). */
+  readonly manifests?: Manifests
+  /** What steps will apply later. The cluster gets the nodes, namespaces and StorageClasses that they need. */
+  readonly later?: Manifests
+  /** A cluster description, or its path (default: 6 nodes in 3 zones). */
+  readonly cluster?: NonNullable<(typeof Settings.Type)["cluster"]> | URL
+  /** Checked beside the built-in ones: an array, or the path or URL of a module or of a file of expectations. */
+  readonly properties?: ReadonlyArray<Property> | string | URL
+  /** The directory for the trace of a violation (default: "plimsoll-out"). */
+  readonly out?: string | URL
+  /** Also write the trace of the run to this file, whether the test passes or fails. */
+  readonly trace?: string | URL
+  /** Keep the values of Secrets in traces, instead of stand-ins. */
+  readonly secretValues?: boolean
+}
+
+const caller = "Cluster.layer()"
+const settings = Object.keys(Settings.fields).filter((key) => !leftOut.some((other) => other === key))
+const optionTypes: Readonly<Record<string, option.OptionType>> = {
+  ...Object.fromEntries(settings.map((key) => [key, option.anything])),
+  later: option.anything,
+  properties: option.either(option.propertyList, option.path),
+  out: option.path,
+  trace: option.path,
+  secretValues: option.boolean
+}
+
+/** Runs a validation of `options.ts`. Throws BadInput, which is an expected failure of an Effect. */
+export const asBadInput = (validate: () => void): void => {
+  try {
+    validate()
+  } catch (error) {
+    throw new BadInput({ message: (error as Error).message })
+  }
+}
+
+const pathOf = (given: string | URL): string => (given instanceof URL ? fileURLToPath(given) : given)
+
+/** Rejects with BadInput. */
+export const openSession = async (options: LayerOptions): Promise<Session> => {
+  asBadInput(() => option.validateOptions(caller, options, optionTypes))
+  const { later, out = "plimsoll-out", properties, secretValues = false, trace, ...given } = options
+  const own = Array.isArray(properties) ? properties : undefined
+  const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name: given.namespace ?? "default" } }
+  const value = plainData({
+    ...given,
+    manifests: given.manifests ?? namespace,
+    properties: own === undefined ? properties : undefined,
+    // These steps are not played. The requirement "recovers" is refused without a `settle` step.
+    steps: [...(later === undefined ? [] : [{ apply: { manifests: later } }]), "settle"]
+  })
+  const loaded = await loadScenario({ file: "cluster", value, lineAt: () => 1 }, ".", {})
+  const { application, modules, origins } = loaded
+  const scenario = {
+    ...loaded,
+    application: { ...application, topology: { ...application.topology, resources: builtInResources } },
+    steps: [],
+    aimed: [],
+    origins: origins.slice(0, 1)
+  }
+  const ownChecked = own?.map((property, index) => validated(property, `${caller}: properties[${index}]`))
+  const checks = await checksOf(scenario, { deadlines_ms: [] }, ownChecked)
+  // The caller may read any Secret.
+  const withValues = withStandIns(scenario, { keepsValues: false, needsValues: true, files: modules })
+  return new Session(withValues, checks, { out: pathOf(out), trace: trace && pathOf(trace), secretValues })
+}

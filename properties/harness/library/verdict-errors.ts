@@ -1,0 +1,33 @@
+/**
+ * The errors with which the library reports a verdict other than "held". `instanceof` and Effect's `catchTag` tell them
+ * apart.
+ */
+import type { CommonReport } from "#harness/report/json.ts"
+
+/** As in the JSON output. */
+export type Finding = (typeof CommonReport.Type)["findings"][number]
+export type Reason = (typeof CommonReport.Type)["undecided"][number]
+
+/** A property was violated. The message is the report of the first finding. */
+export class Violated extends Error {
+  override readonly name = "Violated"
+  readonly _tag = "Violated"
+  readonly findings: ReadonlyArray<Finding>
+
+  constructor(message: string, findings: ReadonlyArray<Finding>, options?: ErrorOptions) {
+    super(message, options)
+    this.findings = findings
+  }
+}
+
+/** No property was violated, but something that was asked for could not be checked. */
+export class Inconclusive extends Error {
+  override readonly name = "Inconclusive"
+  readonly _tag = "Inconclusive"
+  readonly reasons: ReadonlyArray<Reason>
+
+  constructor(message: string, reasons: ReadonlyArray<Reason>, options?: ErrorOptions) {
+    super(message, options)
+    this.reasons = reasons
+  }
+}

@@ -1,0 +1,28 @@
+/** plimsoll merge: joins the shards of one campaign into one report. */
+import type { MergeFlags } from "#harness/modes/campaign/flags.ts"
+import { campaignReport } from "#harness/search/report.ts"
+import { read } from "#harness/search/results.ts"
+import type { LoadSearcher } from "#harness/search/guided/task.ts"
+import { usersIn } from "#harness/search/guided/plan.ts"
+import { judging } from "#harness/options/checks.ts"
+import type { ModeContext } from "#harness/options/mode.ts"
+import { loadChoice } from "#harness/options/user-properties.ts"
+import { BadInput, probeDirectory } from "#harness/report/outcome.ts"
+import type { Report } from "#harness/report/report.ts"
+
+export const mergeShards = async (
+  { directories, properties, shrinkSeconds, waive }: MergeFlags,
+  context: ModeContext,
+  loadSearcher: LoadSearcher
+): Promise<Report> => {
+  const campaign = read(directories)
+  probeDirectory(context.out.path)
+  if (campaign.selected?.properties !== undefined && properties === undefined) {
+    throw new BadInput({ message: `give --properties ${campaign.selected.properties}, as the campaign had it` })
+  }
+  const choice = await loadChoice({ ...campaign.selected, properties })
+  const searcher = campaign.searches?.length ? await loadSearcher() : undefined
+  const own = usersIn(judging(undefined, choice).selection)
+  const task = { properties: own, module: properties, kubernetes: campaign.kubernetes, waived: waive }
+  return campaignReport(campaign, { shrinkSeconds, choice, searcher, recorded: searcher?.onRecordings(task) }, context)
+}

@@ -1,0 +1,139 @@
+/** Removes what a check has made, and touches nothing else. */
+import { setTimeout as sleep } from "node:timers/promises"
+import type { Request } from "#impl/ports/api.ts"
+import { type ApiObject, keyOf } from "#model/kinds.ts"
+import type { Change } from "#harness/modes/component/whole-cluster/case-log.ts"
+import { type ClusterClient, itemsIn } from "#harness/modes/component/whole-cluster/client.ts"
+import { isClusterScoped } from "#harness/modes/component/whole-cluster/confinement.ts"
+
+type Made = Pick<Change, "object" | "resource">
+
+interface Listing {
+  readonly left: ReadonlyArray<Made>
+  /** A line for each resource that could not be listed. */
+  readonly unknown: ReadonlyArray<string>
+  /** True if one of those failed for another reason than a missing permission. */
+  readonly mayListLater: boolean
+}
+
+const round_ms = 2_000
+/** ASSUMED: after this many rounds without progress, no controller will remove the remaining finalizers. */
+const patientRounds = 10
+const idleRounds_max = 20
+
+/** The controllers of the cluster remove their own finalizers. */
+const isOfKubernetes = (finalizer: string): boolean => /kubernetes\.io\/|^orphan$|^foregroundDeletion$/.test(finalizer)
+
+/** False if the namespace `default` has neither of the objects that the controllers put into each namespace. */
+export const hasControllers = async (client: ClusterClient): Promise<boolean> => {
+  for (const [resource, name] of Object.entries({ serviceaccounts: "default", configmaps: "kube-root-ca.crt" })) {
+    const answer = await client.send({ verb: "get", resource, namespace: "default", name } as Request)
+    if (answer.isOk || answer.code !== 404) return true
+  }
+  return false
+}
+
+export class Cleanup {
+  readonly #client: ClusterClient
+  readonly #isOwn: (object: ApiObject) => boolean
+  /** The resources of which something may remain. Controllers create pods and PVCs, and give them finalizers. */
+  readonly #resources = new Set(["namespaces", "pods", "persistentvolumeclaims"])
+  #hasWritten = false
+
+  constructor(client: ClusterClient, isOwn: (object: ApiObject) => boolean) {
+    this.#client = client
+    this.#isOwn = isOwn
+  }
+
+  /** Call it before the request is sent. */
+  noteWrite({ resource }: Request): void {
+    this.#hasWritten = true
+    this.#resources.add(resource)
+  }
+
+  /** Begins the removal of the objects. The namespace controller does the rest, unless `isForced`. */
+  async remove(objects: ReadonlyArray<Made>, isForced = false): Promise<void> {
+    // In a terminating namespace, no controller replaces a deleted pod.
+    const rankOf = ({ resource }: Made): number => Number(resource !== "namespaces")
+    for (const made of objects.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+      if (this.#isOwn(made.object)) await this.#removeOne(made, isForced)
+    }
+  }
+
+  /** Goes on until nothing is left, or nothing more disappears. Returns a line for each thing that may be left. */
+  async finish(onProgress: (left: number) => void): Promise<ReadonlyArray<string>> {
+    if (!this.#hasWritten) return []
+    let fewest = Infinity
+    let idleRounds = 0
+    const isAlone = !(await hasControllers(this.#client))
+    for (;;) {
+      const { left, mayListLater, unknown } = await this.list()
+      const lines = [...left.map(({ object, resource }) => `${resource} ${keyOf(object)}`), ...unknown]
+      idleRounds = lines.length < fewest ? 0 : idleRounds + 1
+      fewest = Math.min(fewest, lines.length)
+      if ((left.length === 0 && !mayListLater) || idleRounds > idleRounds_max) return lines
+      onProgress(lines.length)
+      const areEmpty = unknown.length === 0 && left.every(({ resource }) => resource === "namespaces")
+      if (isAlone && areEmpty) await this.#finalize(left)
+      else await this.remove(left, isAlone || idleRounds > patientRounds)
+      if (!isAlone || idleRounds > 0) await sleep(round_ms)
+    }
+  }
+
+  /** Does the last step of the namespace controller, for a cluster that has none. */
+  async #finalize(namespaces: ReadonlyArray<Made>): Promise<void> {
+    for (const made of namespaces) {
+      const { deletionTimestamp, name } = made.object.metadata
+      await this.#removeOne(made, true)
+      if (deletionTimestamp === undefined) continue
+      const object = { ...made.object, spec: { finalizers: [] } }
+      await this.#client.send({
+        verb: "update",
+        resource: "namespaces",
+        namespace: "",
+        name,
+        subresource: "finalize",
+        object
+      } as Request)
+    }
+  }
+
+  /** It uses no watch, because the cluster's watches are under test. */
+  async list(): Promise<Listing> {
+    const left: Array<Made> = []
+    const unknown: Array<string> = []
+    let mayListLater = false
+    for (const resource of this.#resources) {
+      const answer = await this.#client.send({ verb: "list", resource } as Request)
+      if (!answer.isOk && answer.code !== 404) {
+        unknown.push(`${resource}, which cannot be listed: ${answer.why}`)
+        mayListLater ||= answer.code !== 403
+      }
+      const own = itemsIn(answer).filter(this.#isOwn)
+      left.push(...own.map((object) => ({ object, resource })))
+    }
+    return { left, unknown, mayListLater }
+  }
+
+  async #removeOne({ object, resource }: Made, isForced: boolean): Promise<void> {
+    const { deletionGracePeriodSeconds = 0, deletionTimestamp, finalizers = [], name } = object.metadata
+    const send = (request: object): Promise<unknown> =>
+      this.#client.send({ resource, namespace: object.metadata.namespace ?? "", name, ...request } as Request)
+    const isLive = deletionTimestamp === undefined || deletionGracePeriodSeconds > 0
+    if (isLive && (isForced || isClusterScoped(resource) || isBoundPod(object))) {
+      await send({ verb: "delete", gracePeriodSeconds: 0 })
+    }
+    const kept = isForced ? [] : finalizers.filter(isOfKubernetes)
+    if (kept.length < finalizers.length) await send({ verb: "patch", patch: { metadata: { finalizers: kept } } })
+    if (object.kind !== "Namespace") return
+    // The finalizer "kubernetes" always stays. Without it the namespace would be gone before its content.
+    const held = object.spec?.finalizers ?? []
+    const spec = { finalizers: held.filter((finalizer) => finalizer === "kubernetes") }
+    if (spec.finalizers.length < held.length) {
+      await send({ verb: "update", subresource: "finalize", object: { ...object, spec } })
+    }
+  }
+}
+
+/** No kubelet ends such a pod. */
+const isBoundPod = (object: ApiObject): boolean => object.kind === "Pod" && object.spec.nodeName !== undefined

@@ -1,0 +1,51 @@
+/** plimsoll judge: checks recordings, audit logs, kubectl output and traces against the charts and properties. */
+import { judgeInput } from "#harness/modes/judge/check.ts"
+import { evidenceOf } from "#harness/modes/judge/evidence.ts"
+import { judgedFacts } from "#harness/modes/judge/facts.ts"
+import type { JudgeFlags } from "#harness/modes/judge/flags.ts"
+import { writeJudgePages } from "#harness/modes/judge/pages.ts"
+import type { ModeContext } from "#harness/options/mode.ts"
+import { blameUser, loadChoice } from "#harness/options/user-properties.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import type { Report } from "#harness/report/report.ts"
+import { openFiles } from "#harness/recordings/read/source.ts"
+import { judgeStore } from "#harness/modes/judge/store/run.ts"
+import { completeTrace } from "#harness/modes/judge/complete-trace.ts"
+import { readingProgress } from "#harness/recordings/read/progress.ts"
+
+export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: ModeContext): Promise<Report> => {
+  const { ahead, allow, covers, files, flag, rest } = flags
+  if (files.length === 0) throw new BadInput({ message: "judge takes either files or --history FILE" })
+  const choice = await loadChoice(flags)
+  const opened = await openFiles(files, true)
+  if (opened.length === 1 && opened[0]!.fileKind === "store history") return judgeStore(opened[0]!.input, flags)
+  const judgement = await judgeInput(files, {
+    ...choice,
+    flags: flag,
+    kubernetes: flags.kubernetes,
+    ahead_ms: ahead * 1_000,
+    ...(rest !== undefined && { rest_ms: rest * 1_000 }),
+    allow,
+    covers,
+    opened,
+    completeTrace,
+    keepsContents: flags.keepContents,
+    onProgress: readingProgress(progress)
+  })
+  const { judged } = judgement
+  const violations = [...judged.unknownCharts, ...judged.verdicts.flatMap((verdict) => verdict.violations ?? [])]
+  blameUser(violations, choice)
+  const pages = violations.length === 0 ? new Map<string, never>() : await writeJudgePages(judgement, out)
+  return {
+    ...evidenceOf(judged, choice, pages),
+    warnings: judged.unusedAllowances.map(({ object, property, where }) => ({
+      id: "judge.unused-allowance",
+      message: `${where}: the --allow entry for ${property} on ${object} matched no violation`
+    })),
+    facts: judgedFacts(judged, isVerbose),
+    statistics: { runs: 1, events: judged.lines },
+    input: judged.inputs[0]?.file,
+    isPrivate: true,
+    json: () => judged
+  }
+}

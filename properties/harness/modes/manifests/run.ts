@@ -1,0 +1,152 @@
+/** plimsoll check -f: reads the manifests, and runs the campaign. */
+import { availableParallelism } from "node:os"
+import { Effect } from "effect"
+import { propertyIds } from "#properties/application.ts"
+import { checkApplication } from "#harness/modes/manifests/application.ts"
+import { causeOf, keyOf, type Plan } from "#harness/manifests/application/plan.ts"
+import { scriptChecks } from "#harness/options/script-checks.ts"
+import { parseFaults, parseRequirements } from "#harness/manifests/application/flags.ts"
+import type { ManifestsFlags } from "#harness/manifests/flags.ts"
+import { type Checked, manifestsReport } from "#harness/modes/manifests/report.ts"
+import { refuseInvalid, tracedSourceOf } from "#harness/manifests/sources.ts"
+import { searchStage, withSearch } from "#harness/model-check/workloads/stage.ts"
+import { sweep } from "#harness/modes/manifests/sweep.ts"
+import { sweepPlanOf } from "#harness/modes/manifests/sweep/bound.ts"
+import { writeShard } from "#harness/modes/manifests/sweep/results.ts"
+import { assumedIn } from "#harness/options/assumptions.ts"
+import { idsOf } from "#harness/report/claims.ts"
+import { runnerOf } from "#harness/modes/manifests/worker.ts"
+import { survivingWorkers, type WorkersContext } from "#harness/options/lost-workers.ts"
+import type { ModeContext } from "#harness/options/mode.ts"
+import { blameUser, loadChoice, replayable } from "#harness/options/user-properties.ts"
+import { checkExpectationsFile } from "#harness/files/expectations.ts"
+import { probeDirectory } from "#harness/report/outcome.ts"
+import type { Report } from "#harness/report/report.ts"
+import { suggestFixes } from "#harness/modes/manifests/suggest.ts"
+import { upgradeStep } from "#harness/manifests/application/upgrade-steps.ts"
+import { readVersions } from "#harness/manifests/versions.ts"
+import { checkWaivers } from "#harness/modes/manifests/waivers.ts"
+import { unchangedReport, withReleases } from "#harness/manifests/release-report.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { checkSnapshot } from "#harness/modes/manifests/forecast/run.ts"
+import { loadSnapshot } from "#harness/manifests/snapshot.ts"
+import { readingProgress } from "#harness/recordings/read/progress.ts"
+import { releaseInFlag } from "#harness/options/kubernetes-flag.ts"
+
+const defaultRuns = 20
+const defaultJobs_max = 8
+
+const search = async (
+  plan: Plan,
+  flags: ManifestsFlags,
+  old: Checked["old"]
+): Promise<Pick<Checked, "result" | "strictExcept" | "suggestions">> => {
+  const result = await checkApplication(plan)
+  const suggestions = flags.suggest ? await suggestFixes(result, plan, flags.suggestSeconds * 1000) : []
+  if (!flags.strict) return { result, suggestions, strictExcept: undefined }
+  const strictExcept = plan.upgrade?.allowsExisting ? [...old!.warnings, ...(await result.baseline!.warnings())] : []
+  return { result, suggestions, strictExcept }
+}
+
+/** Prints one line for each finding. The report has its shrunk steps. */
+const failurePrinter = ({ progress }: ModeContext): Plan["onFailure"] => {
+  const printed = new Set<string>()
+  return (sighting) => {
+    const key = causeOf(sighting) ?? keyOf(sighting)
+    if (sighting.broken.kind === "crash" || printed.has(key)) return
+    printed.add(key)
+    progress.announce(sighting.broken.id, sighting.subject)
+  }
+}
+
+const checkApplied = async (flags: ManifestsFlags, context: WorkersContext): Promise<Report> => {
+  const { began_ms, out, progress } = context
+  const { allProperties: checksCluster, failFast, minutes, only, seed, skip } = flags
+  const jobs = flags.jobs ?? Math.min(defaultJobs_max, availableParallelism())
+  const sweepPlan = sweepPlanOf(flags)
+  const budget = parseFaults(flags.faults, sweepPlan !== undefined)
+  const requirements = parseRequirements(flags.expect, budget)
+  const { old, prepared, releases, undecided, upgrade } = await readVersions(flags)
+  if (releases?.changed?.length === 0) return unchangedReport(releases, prepared.flags.filename[0], seed)
+  const { application } = prepared
+  checkExpectationsFile(flags.properties, { objects: application.objects, isComplete: true })
+  const selected = { properties: flags.properties, only, skip, assumed: assumedIn(flags, ["at-once"]) }
+  const choice = await loadChoice(selected)
+  const requires = [...new Set(requirements.map(({ name }) => name))]
+  const { properties } = scriptChecks({ checksCluster, requires, steps: upgrade ? [upgradeStep(upgrade)] : [] }, choice)
+  checkWaivers(prepared.waivers, properties, propertyIds)
+  probeDirectory(out.path)
+  const own = properties.filter(({ id }) => idsOf(choice.properties).has(id))
+  const setup = { application, checksCluster, selected }
+
+  const plan: Omit<Plan, "run"> = {
+    application,
+    upgrade,
+    waived: prepared.waivers,
+    seed,
+    budget,
+    requirements,
+    width: jobs,
+    signal: context.signal,
+    failFast,
+    // Other properties than those of the application may tell a shared run from a single disruption.
+    sharesRuns: !failFast && !checksCluster && flags.properties === undefined,
+    runs: flags.runs ?? (minutes === undefined ? defaultRuns : Infinity),
+    limit_ms: (minutes ?? Infinity) * 60_000 - (performance.now() - began_ms),
+    shrink_ms: flags.shrinkSeconds * 1000,
+    progress: (done, text) => progress.update(done, text),
+    onFailure: failurePrinter(context),
+    sweep: sweepPlan && ((earlier, current) => sweep(sweepPlan, own, earlier, current)),
+    search: searchStage(choice, flags.properties),
+    sourceOf: (violation) => tracedSourceOf(prepared, violation) ?? (old && tracedSourceOf(old, violation)),
+    traceFile: (name, folder) => out.pathsFor(name, folder).trace
+  }
+  const found = await runnerOf(setup, choice, jobs, context.onWorkerLost).pipe(
+    Effect.flatMap((run) => Effect.promise(() => search({ ...plan, run }, flags, old))),
+    Effect.scoped,
+    Effect.runPromise
+  )
+  const { result } = found
+  refuseInvalid(result.outcomes[0]!, prepared)
+  if (old !== undefined) refuseInvalid(result.baseline!.deployed, old)
+  blameUser(replayable(result.findings, seed, flags.properties), choice)
+  if (flags.shard !== undefined) writeShard(result, { ...sweepPlan!, out: out.path, seed, own, setup, choice })
+  const report = manifestsReport(
+    {
+      ...found,
+      old,
+      allowsExisting: upgrade?.allowsExisting === true,
+      prepared,
+      properties,
+      choice,
+      requirements,
+      budget,
+      seed,
+      wall_ms: performance.now() - began_ms
+    },
+    context
+  )
+  const isCut = result.unfinished !== undefined && !context.signal.aborted
+  const cut = isCut ? [`--minutes ended the campaign during ${result.unfinished}`] : []
+  const searched = withSearch(report, result.search, context.isVerbose)
+  return withReleases({ ...searched, undecided: [...cut, ...undecided, ...searched.undecided] }, releases)
+}
+
+export const checkManifests = async (flags: ManifestsFlags, context: ModeContext): Promise<Report> => {
+  const { cluster, covers, keepContents, namespace, secretValues } = flags
+  const onProgress = readingProgress(context.progress)
+  const kubernetes = releaseInFlag(flags.kubernetes)
+  const options = { cluster, covers, keepContents, kubernetes, namespace, onProgress, secretValues, isLean: true }
+  const snapshot = await loadSnapshot(flags.filename, options)
+  const ofSweep = (["bound", "shard"] as const).find((name) => flags[name] !== undefined) ?? (flags.never[0] && "never")
+  if (snapshot !== undefined && ofSweep)
+    throw new BadInput({ message: `--${ofSweep} needs manifests, and no snapshot` })
+  if (snapshot !== undefined) return checkSnapshot(snapshot, flags, context)
+  const ofUpgrade = (["surge", "parallel", "platform", "nodes", "order"] as const).find(
+    (name) => flags[name] !== undefined
+  )
+  if (ofUpgrade !== undefined) {
+    throw new BadInput({ message: `--${ofUpgrade} needs a snapshot: exported pods, and their Nodes` })
+  }
+  return survivingWorkers(context, (later) => checkApplied(flags, later))
+}

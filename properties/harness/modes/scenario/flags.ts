@@ -1,0 +1,18 @@
+/** The flags of `run`. */
+import { defaulted, integer, text, toggle, type ValuesOf } from "#harness/options/mode.ts"
+import { allProperties, keepContents, kubernetes, secretValues, selectionFlags } from "#harness/options/shared-flags.ts"
+
+export const scenarioFlags = {
+  file: { ...text("A YAML or JSON file; - reads standard input"), argument: { name: "scenario", isRequired: true } },
+  seed: integer("Seed of the first run (default: the scenario's, or 1)"),
+  seeds: defaulted(integer("Number of runs, each with the next seed and so with another timing", 1), 1),
+  cluster: text("A cluster description, or the output of `kubectl get nodes -o yaml` (default: the scenario's)"),
+  kubernetes,
+  onKubernetes: toggle("Play it on a cluster of real Kubernetes components; this needs Go and Linux"),
+  selfCheck: toggle("With --on-kubernetes, play each run twice, and compare the events byte for byte"),
+  ...selectionFlags,
+  allProperties,
+  secretValues,
+  keepContents
+}
+export type ScenarioFlags = ValuesOf<typeof scenarioFlags>

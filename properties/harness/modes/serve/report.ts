@@ -1,0 +1,134 @@
+/** Turns served sessions into a report: the one of `serve`, or all those of a suite under `envtest`. */
+import { existsSync } from "node:fs"
+import type { CaseCounts } from "#harness/checks/cases.ts"
+import type { Broken } from "#harness/checks/violation.ts"
+import { addedCounts, plural, sumOf, total } from "#harness/counts.ts"
+import { replacedParts } from "#harness/external/replaced-report.ts"
+import { addedCases, claimsOf, idsOf } from "#harness/report/claims.ts"
+import { commandText } from "#harness/report/command-text.ts"
+import { conclude, reasonsOf } from "#harness/report/conclude.ts"
+import { knownDefectsIn } from "#harness/report/known-defects.ts"
+import { type Conclusion, type Finding, findingOf, type Report, type Warning } from "#harness/report/report.ts"
+import { countsText, duration } from "#harness/report/terminal.ts"
+import { writePageBeside } from "#harness/report/write-pages.ts"
+import type { SessionVerdict } from "#harness/external/server/verdict.ts"
+import type { Selection } from "#harness/checks/selection.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
+import { breaksOwnSpecification } from "#harness/checks/blame.ts"
+import { claimsBeside, ownFailureOf } from "#harness/report/own-failures.ts"
+import type { Replaced } from "#model/events/replaceable.ts"
+
+/** Plain data, because an API server under envtest passes it on in a file. */
+export interface Session extends Omit<SessionVerdict, "verdict"> {
+  readonly findings: ReadonlyArray<Finding>
+  readonly cases: CaseCounts
+  readonly warnings: ReadonlyArray<Warning>
+  readonly notSimulated: ReadonlyArray<string>
+}
+
+export const violationJson = ({ at_ms, id, kind, message, says }: Broken): SessionVerdict["violations"][number] => ({
+  id,
+  kind,
+  says,
+  message,
+  at_ms
+})
+
+/** A trace's page is about its first violation, so only that one gets a page. */
+export const liveFinding = (
+  broken: Broken,
+  run: { readonly trace: string; readonly violations: ReadonlyArray<Broken> },
+  properties: string | undefined
+): Finding => {
+  const { trace, violations } = run
+  if (!existsSync(trace)) return findingOf(broken)
+  const paged = broken === violations[0] ? writePageBeside(trace) : undefined
+  return { ...findingOf(broken), trace, ...paged, replay: commandText(["replay", trace], { properties }) }
+}
+
+const ownFindingsIn = ({ findings, replaced }: Session): ReadonlyArray<Finding> =>
+  findings.filter(({ actor, kind, property }) =>
+    breaksOwnSpecification({ id: property, kind, actor }, replaced?.component as Replaced | undefined)
+  )
+
+/** The parts of a report that do not depend on who started the sessions. */
+export const sessionsReport = (
+  sessions: ReadonlyArray<Session>,
+  { all, own }: Selection
+): Omit<Report, "json" | "junit"> => {
+  const cases = addedCases(sessions.map((session) => session.cases))
+  const faults = addedCounts(sessions.map((session) => session.faults ?? {}))
+  const undecided = sessions.flatMap((session) => session.undecided)
+  const facts: Array<Fact> = []
+  if (sessions.some((session) => session.faults !== undefined)) {
+    facts.push(["Faults", countsText(faults)])
+    if (total(faults) === 0) undecided.push("no fault took place: too few writes matched --faults at its rate")
+  }
+  const writes = sumOf(sessions, (session) => session.foreignWrites)
+  if (writes > 0) {
+    const objects = plural(
+      sumOf(sessions, (session) => session.releasedObjects),
+      "object"
+    )
+    facts.push([
+      "Released",
+      `${objects} from the properties of their components, by ${plural(writes, "write")} of clients`
+    ])
+  }
+  const overruled = sumOf(sessions, (session) => session.overruledObjects)
+  if (overruled > 0) {
+    facts.push(["Released", `${plural(overruled, "object")} from the properties of their components, by admission`])
+  }
+  const ownBySession = sessions.map(ownFindingsIn)
+  const ownFailures = ownBySession.flat().map((finding) => ownFailureOf(finding, "simulated-component"))
+  const claims = claimsOf(all, cases, idsOf(own)).filter(({ isRequested, kind }) => isRequested || kind !== "sometimes")
+  return {
+    claims: claimsBeside(ownFailures, claims),
+    findings: sessions.flatMap(({ findings }) => findings).filter((finding) => !ownBySession.flat().includes(finding)),
+    ownFailures,
+    // A missed deadline ends the checks of its session.
+    hasNoJudgedRun:
+      ownFailures.length > 0 && ownBySession.every((some) => some.some(({ kind }) => kind === "liveness")),
+    warnings: sessions.flatMap((session) => session.warnings),
+    notChecked: [...new Set(sessions.flatMap((session) => session.notSimulated))],
+    knownDefects: knownDefectsIn(cases),
+    undecided,
+    facts,
+    statistics: { runs: sessions.length, events: sumOf(sessions, (session) => session.lines), faults },
+    isPrivate: true
+  }
+}
+
+const verdictOf = (
+  { cases: _cases, findings: _findings, notSimulated: _notSimulated, warnings: _warnings, ...session }: Session,
+  conclusion: Conclusion
+): SessionVerdict => ({ verdict: conclusion.verdict, ...session, undecided: reasonsOf(conclusion) })
+
+/** `properties` is the file of the user's properties. */
+export const serveReport = (session: Session, selection: Selection, properties?: string): Report => {
+  const { after_ms, isQuiescent, replaced, requests, session_ms, trace } = session
+  const common = sessionsReport([session], selection)
+  const ofComponent = replaced && replacedParts(replaced, common.claims)
+  const when = replaced === undefined ? `${duration(after_ms)} after` : "by the end of"
+  const defects = replaced?.knownDefects.map((defect) => ({ ...defect, count: defect.cases })) ?? []
+  return {
+    ...common,
+    claims: ofComponent?.claims ?? common.claims,
+    knownDefects: [...(common.knownDefects ?? []), ...defects],
+    undecided: [...common.undecided, ...(ofComponent?.undecided ?? [])],
+    facts: [
+      ["Session", `${plural(requests, "request")} in ${duration(session_ms)} of simulated time`],
+      ["Quiescence", `${isQuiescent ? "reached" : "not reached"} ${when} the session`],
+      ...(ofComponent?.facts ?? []),
+      ...common.facts,
+      ["Replay", commandText(["replay", trace], { properties })],
+      ["Explain", commandText(["show", trace], {})]
+    ],
+    sentences: { held: "no property was violated in this session" },
+    json: (conclusion) => verdictOf(session, conclusion)
+  }
+}
+
+/** The verdict of one session by itself. */
+export const sessionVerdict = (session: Session, selection: Selection): SessionVerdict =>
+  verdictOf(session, conclude(serveReport(session, selection)))

@@ -1,0 +1,129 @@
+/** Loads the module of `--properties`, and reports its mistakes as the user's. */
+import { type Assumptions, joinedAssumptions } from "#model/events/assumptions.ts"
+import { withGuardedMonitor } from "#harness/checks/callbacks/constructors.ts"
+import { mistakeName } from "#harness/checks/callbacks/guard.ts"
+import type { Choice, Filter } from "#harness/checks/selection.ts"
+import type { Broken } from "#harness/checks/violation.ts"
+import { mistakeIn } from "#harness/options/assumptions.ts"
+import { idsOf } from "#harness/report/claims.ts"
+import { commandText } from "#harness/report/command-text.ts"
+import { BadInput } from "#harness/report/outcome.ts"
+import type { Finding } from "#harness/report/report.ts"
+import { History } from "#properties/framework/history.ts"
+import { identified, type Property } from "#properties/framework/property.ts"
+import { needsOf } from "#properties/framework/required-events.ts"
+
+/** The values of the flags. */
+export interface ChoiceFlags extends Filter {
+  readonly properties?: string | undefined
+  /** What --faults and --never add to the assumptions of each of those properties. */
+  readonly assumed?: Assumptions | undefined
+}
+
+const kinds: ReadonlyArray<unknown> = ["always", "leadsTo", "eventually", "sometimes"]
+
+/** Also true for a property with a mistake, so that it is reported and not ignored. */
+const isMeantAsProperty = (value: unknown): value is Property =>
+  typeof value === "object" && value !== null && ("make" in value || "says" in value || "each" in value)
+
+/** Throws BadInput, whose message begins with `where`. */
+export const validated = (given: Property, where: string): Property => {
+  const property = identified({ ...given, invariants: given.invariants ?? [] })
+  const fail = (what: string): never => {
+    throw new BadInput({ message: `${where} ${what}` })
+  }
+  if (!kinds.includes(property.kind) || typeof property.make !== "function") {
+    fail("is no property: pass it to always(), leadsTo(), eventually() or sometimes()")
+  }
+  if (typeof property.id !== "string") fail('has no "id"')
+  if (typeof property.says !== "string") fail('has no "says"')
+  const mistake = property.assume === undefined ? undefined : mistakeIn(property.assume)
+  if (mistake !== undefined) fail(`cannot be checked: ${mistake}`)
+  try {
+    needsOf(property)
+    property.make(new History())
+  } catch (error) {
+    fail(`cannot be started: ${error instanceof Error ? error.message : String(error)}`)
+  }
+  return withGuardedMonitor(property)
+}
+
+const nesting_max = 4
+
+/** The properties inside an object, a Map or a Set. Its other values are the user's own data, whatever their keys. */
+const nestedIn = (value: unknown, depth = 0): ReadonlyArray<Property> => {
+  if (typeof value !== "object" || value === null || depth > nesting_max) return []
+  if ("make" in value && "kind" in value && kinds.includes(value.kind)) return [value as Property]
+  const items = value instanceof Map || value instanceof Set ? [...value.values()] : Object.values(value)
+  return items.flatMap((item) => nestedIn(item, depth + 1))
+}
+
+/** Every exported property counts, also inside an array or an object. Throws BadInput. */
+const propertiesIn = async (file: string): Promise<ReadonlyArray<Property>> => {
+  if (/\.(?:ya?ml|json)$/.test(file)) {
+    const { readExpectations } = await import("#harness/files/expectations.ts")
+    return readExpectations(file)
+  }
+  const { loadUserModule } = await import("#harness/options/user-module.ts")
+  const exported = await loadUserModule(file, "--properties")
+  const found = new Map(Object.entries(exported).flatMap(([name, value]) =>
+    [value].flat(2).filter(isMeantAsProperty).map((property) => [property, name] as const)))
+  for (const [name, value] of Object.entries(exported)) {
+    const ids = idsOf([...found.keys()])
+    for (const nested of nestedIn(value)) if (!ids.has(identified(nested).id)) found.set(nested, name)
+  }
+  if (found.size === 0) throw new BadInput({ message: `--properties ${file} exports no property` })
+  return [...found].map(([one, name]) => validated(one, `--properties ${file}: ${name}`))
+}
+
+/** Throws BadInput. */
+export const loadChoice = async ({ assumed, only, properties: file, skip }: ChoiceFlags): Promise<Choice> => {
+  const split = (ids: ReadonlyArray<string> = []): ReadonlyArray<string> => ids.flatMap((one) => one.split(","))
+  const filter = { only: split(only), skip: split(skip) }
+  if (file === undefined) return filter
+  const assuming = (property: Property): Property =>
+    assumed === undefined ? property : { ...property, assume: joinedAssumptions(property.assume, assumed) }
+  return { ...filter, properties: (await propertiesIn(file)).map(assuming) }
+}
+
+interface Failure extends Pick<Broken, "exception" | "found" | "thrownBy"> {
+  readonly seed?: number | undefined
+  /** The command that replays the run. */
+  readonly replay?: string | undefined
+}
+
+/** Adds what repeats each failure. `properties` is the user's module. */
+export const replayable = (
+  found: ReadonlyArray<{ readonly broken: Failure; readonly trace?: string | undefined }>,
+  seed: number,
+  properties: string | undefined
+): ReadonlyArray<Failure> =>
+  found.map(({ broken, trace }) => {
+    return { ...broken, seed, replay: trace && commandText(["replay", trace], { properties }) }
+  })
+
+/** The same for failures whose findings have been written. */
+export const reported = (
+  failures: ReadonlyArray<Broken>,
+  seed: number,
+  findings: ReadonlyArray<Pick<Finding, "property" | "replay">>
+): ReadonlyArray<Failure> =>
+  failures.map((broken) => {
+    return { ...broken, seed, replay: findings.find(({ property }) => property === broken.id)?.replay }
+  })
+
+/** An exception in a user's property is bad input, and no failure of Plimsoll. Throws BadInput for the first. */
+export const blameUser = (failures: ReadonlyArray<Failure>, { properties = [] }: Choice): void => {
+  const ids = idsOf(properties)
+  for (const { exception, found, replay, seed, thrownBy } of failures) {
+    if (thrownBy === undefined || !ids.has(thrownBy)) continue
+    const [what, ...frames] = found.split("\n")
+    // The first frame may be that of a built-in function.
+    const where = frames.find((frame) => !frame.includes("<anonymous>)")) ?? ""
+    const thrown = `your property ${thrownBy} threw ${what} ${where.trim()}`.trimEnd()
+    const lines = [exception?.name === mistakeName ? exception.message : thrown]
+    if (seed !== undefined) lines.push(`  Seed    ${seed}`)
+    if (replay !== undefined) lines.push(`  Replay  ${replay}`)
+    throw new BadInput({ message: lines.join("\n") })
+  }
+}

@@ -1,0 +1,117 @@
+/** Worker processes that each perform one task at a time for their parent. */
+import { Deferred, Effect, type Scope } from "effect"
+import { describeExit } from "#harness/processes/child.ts"
+import { stopSignal, whenAborted } from "#harness/processes/signals.ts"
+import { listenToParent, sendToParent, type WorkerOptions, workerProcess } from "#harness/processes/worker.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+
+type Request<Setup, Task> =
+  | { readonly type: "setup"; readonly setup: Setup }
+  | { readonly type: "task"; readonly id: number; readonly task: Task }
+  | { readonly type: "stop" }
+
+type Reply<Result> = { readonly id: number } & (
+  | { readonly type: "result"; readonly result: Result }
+  | { readonly type: "badInput" | "defect"; readonly message: string }
+)
+
+/**
+ * After the signal aborts, the result is what the worker has by then, or undefined if it does not respond soon. It is
+ * also undefined after `onLost`.
+ */
+export type Delegate<Task, Result> = (task: Task, signal: AbortSignal) => Effect.Effect<Result | undefined, BadInput>
+
+export interface TaskWorkerOptions extends Omit<WorkerOptions<unknown>, "onMessage"> {
+  readonly count: number
+  /** Each worker receives this before its first task. */
+  readonly setup: unknown
+  /** Called if a signal has ended a worker that has a task. The caller's results are then incomplete. */
+  readonly onLost: (reason: string) => void
+}
+
+const stoppedReply_max_ms = 400
+
+const resultOf = <Result>(reply: Reply<Result>): Effect.Effect<Result, BadInput> => {
+  if (reply.type === "result") return Effect.succeed(reply.result)
+  if (reply.type === "badInput") return Effect.fail(new BadInput({ message: reply.message }))
+  return Effect.die(new Error(reply.message))
+}
+
+const taskWorker = <Task, Result>(
+  options: TaskWorkerOptions
+): Effect.Effect<Delegate<Task, Result>, never, Scope.Scope> =>
+  Effect.gen(function* () {
+    let id = 0
+    let awaited = Deferred.makeUnsafe<Result, BadInput>()
+    const onMessage = (reply: Reply<Result>): void => {
+      if (reply.id === id) Deferred.doneUnsafe(awaited, resultOf(reply))
+    }
+    const worker = yield* workerProcess({ ...options, onMessage })
+    const send: (request: Request<unknown, Task>) => void = worker.send
+    send({ type: "setup", setup: options.setup })
+    const ended = Effect.map(worker.ended, (status) => {
+      const reason = `a worker ended ${describeExit(status)} before its run did`
+      if (status.signal === null) throw new Error(reason)
+      options.onLost(reason)
+      return undefined
+    })
+    return (task: Task, signal: AbortSignal) =>
+      Effect.suspend(() => {
+        awaited = Deferred.makeUnsafe()
+        send({ type: "task", id: ++id, task })
+        const stopped = whenAborted(signal).pipe(
+          Effect.map(() => send({ type: "stop" })),
+          Effect.andThen(Effect.sleep(stoppedReply_max_ms)),
+          Effect.as(undefined)
+        )
+        return Effect.raceAllFirst([Deferred.await(awaited), ended, stopped])
+      })
+  })
+
+/** The caller may have `count` tasks open at a time. The worker that was last used goes first, as its code is warm. */
+export const taskWorkers = <Task, Result>(
+  options: TaskWorkerOptions
+): Effect.Effect<Delegate<Task, Result>, never, Scope.Scope> =>
+  Effect.gen(function* () {
+    const idle = yield* Effect.replicateEffect(taskWorker<Task, Result>(options), options.count)
+    return (task: Task, signal: AbortSignal) =>
+      Effect.acquireUseRelease(
+        Effect.sync(() => idle.pop()!),
+        (delegate) => delegate(task, signal),
+        (delegate) => Effect.sync(() => void idle.push(delegate))
+      )
+  })
+
+const replyTo = async <Result>(id: number, work: Promise<Result>): Promise<Reply<Result>> => {
+  try {
+    return { id, type: "result", result: await work }
+  } catch (error) {
+    if (error instanceof BadInput) return { id, type: "badInput", message: error.message }
+    return { id, type: "defect", message: (error as Error).stack ?? String(error) }
+  }
+}
+
+/** The worker's side. `prepare` turns the setup into the function for a task. Ends when the parent is gone. */
+export const performTasks = <Setup, Task, Result>(
+  prepare: (setup: Setup) => Promise<(task: Task, signal: AbortSignal) => Promise<Result>>
+): Effect.Effect<void> =>
+  Effect.gen(function* () {
+    // Ctrl-C reaches the whole process group, but the parent decides what stops: it may still need traces.
+    yield* stopSignal
+    let prepared: ReturnType<typeof prepare>
+    let stop = new AbortController()
+    const parentIsGone = yield* listenToParent((request: Request<Setup, Task>) => {
+      if (request.type === "stop") return stop.abort()
+      if (request.type === "setup") {
+        prepared = prepare(request.setup)
+        // The reply to each task reports a failure.
+        return void prepared.catch(() => {})
+      }
+      stop = new AbortController()
+      const { signal } = stop
+      const work = prepared.then((perform) => perform(request.task, signal))
+      void replyTo(request.id, work).then(sendToParent)
+    })
+    yield* whenAborted(parentIsGone)
+    stop.abort()
+  }).pipe(Effect.scoped)

@@ -1,0 +1,62 @@
+/** Concludes a report, and hands it to each reporter that the flags ask for. */
+import { existsSync } from "node:fs"
+import { join } from "node:path"
+import { conclude } from "#harness/report/conclude.ts"
+import type { Destinations } from "#harness/report/destinations.ts"
+import { indexPageOf } from "#harness/report/index-page.ts"
+import { jsonOf } from "#harness/report/json.ts"
+import { junitOf } from "#harness/report/junit.ts"
+import { markdownOf } from "#harness/report/markdown.ts"
+import { probeDirectory, usageExitCode, writeText } from "#harness/report/outcome.ts"
+import { writtenIfPossible } from "#harness/report/output-directory.ts"
+import type { Concluded } from "#harness/report/report.ts"
+import { sarifOf } from "#harness/report/sarif.ts"
+import { textOf } from "#harness/report/text.ts"
+import { writePage } from "#harness/report/write-pages.ts"
+import { knownSecrets } from "#harness/secrets/known-secrets.ts"
+
+export interface PublishOptions extends Destinations {
+  readonly json: boolean
+  readonly verbose: boolean
+  /** If false, a result without a violation gets an index only if the directory exists. */
+  readonly createsOut: boolean
+}
+
+const writeIndex = (concluded: Concluded, { createsOut, out }: PublishOptions): string | undefined => {
+  const { findings, isPrivate } = concluded.report
+  if (!createsOut && findings.every(({ waiver }) => waiver !== undefined) && !existsSync(out)) return undefined
+  return writePage(join(out, "index.html"), (path) => {
+    probeDirectory(out)
+    writeText(path, indexPageOf(concluded, out), isPrivate)
+  })
+}
+
+/** A message may quote the value of a Secret, if a user's property or controller wrote it. */
+const withoutSecrets = ({ command, conclusion, report, ...rest }: Concluded): Concluded => ({
+  ...rest,
+  command: knownSecrets.mask(command),
+  conclusion: knownSecrets.maskAll(conclusion),
+  report: { ...knownSecrets.maskAll(report), json: (given) => knownSecrets.maskAll(report.json(given)) }
+})
+
+/**
+ * Returns the exit code. The verdict is printed even if no file can be written. A report file that the user asked for
+ * and did not get changes only an exit code of 0.
+ */
+export const publish = (result: Omit<Concluded, "conclusion">, options: PublishOptions): number => {
+  const concluded = withoutSecrets({ ...result, conclusion: conclude(result.report) })
+  const reporters = [
+    { file: options.junit, render: junitOf },
+    { file: options.sarif, render: sarifOf },
+    { file: options.markdown, render: markdownOf }
+  ]
+  let isComplete = true
+  for (const { file, render } of reporters) {
+    if (file === undefined) continue
+    const write = (): void => writeText(file, render(concluded), concluded.report.isPrivate)
+    if (writtenIfPossible(file, write) === undefined) isComplete = false
+  }
+  const index = writeIndex(concluded, options)
+  console.log(options.json ? jsonOf(concluded, index) : textOf(concluded, options.verbose, index))
+  return concluded.conclusion.exitCode || (isComplete ? 0 : usageExitCode)
+}

@@ -1,0 +1,140 @@
+/**
+ * Sends the requests of a `kubectl` step. They come from its recording, or from a real kubectl that is being recorded.
+ * Both take the same path through the simulator, so a recorded run has the same events as its recording had.
+ */
+import { Effect } from "effect"
+import { isJournalled, kindOf, type Mutation, recorderOf } from "#impl/client/recorder.ts"
+import { type CallResult, Transport, type WatchMail } from "#impl/client/transport.ts"
+import { Journal } from "#impl/journal.ts"
+import { Network, Process } from "#impl/ports.ts"
+import type { Request } from "#impl/ports/api.ts"
+import type { World } from "#impl/sim/world.ts"
+import type { KubectlAction, KubectlRecording } from "#model/events/kubectl.ts"
+import type { StepOf } from "#model/events/steps.ts"
+import { requestTimeout_ms } from "#model/limits.ts"
+import type { Ending } from "#harness/run/script/stage.ts"
+
+/** Every wait is a multiple of this. */
+export const waitSlice_ms = 100
+/** The script's own client runs in the same process, and counts its requests from 1. */
+const firstRequestId = 1_000_000
+
+/** Its functions are called inside the simulation, so they must neither throw nor act on the cluster. */
+export interface LiveCommand {
+  /** Undefined ends the step. */
+  readonly nextAction: () => KubectlAction | undefined
+  /** Returns the receiver of the events, if the request has opened a watch. */
+  readonly onResult: (result: CallResult) => ((mail: WatchMail) => void) | undefined
+}
+
+export const isMutation = (request: Request): request is Mutation => !["get", "list", "watch"].includes(request.verb)
+
+export const answerOf = (result: CallResult): string => {
+  if (result.type === "object") return `${result.code} ${result.object.metadata.resourceVersion}`
+  if (result.type === "list") return `list ${result.resourceVersion}`
+  return result.type === "status" ? String(result.status.code) : result.type
+}
+
+function* slicedActions(actions: ReadonlyArray<KubectlAction>): Generator<KubectlAction, undefined> {
+  for (const action of actions) {
+    if ("request" in action) yield action
+    else for (let left_ms = action.wait_ms; left_ms > 0; left_ms -= waitSlice_ms) yield { wait_ms: waitSlice_ms }
+  }
+}
+
+const replayOf = ({ actions }: KubectlRecording): LiveCommand => {
+  const rest = slicedActions(actions)
+  return { nextAction: () => rest.next().value, onResult: () => undefined }
+}
+
+interface Ports {
+  readonly process: Process["Service"]
+  readonly journal: Journal["Service"]
+  readonly transport: Transport
+}
+
+export class KubectlPlayer {
+  /** If it is set, a step without a recording takes its actions from it. */
+  live: LiveCommand | undefined
+  /** The number of the step that waits for its next action. `Run.step` has then returned in the middle of its slice. */
+  pausedStep: number | undefined
+  readonly #world: World
+  #ports: Ports | undefined
+  #lastId = firstRequestId
+
+  constructor(world: World) {
+    this.#world = world
+  }
+
+  /** Must run in the script's process before the first step. */
+  connect(): Effect.Effect<void, never, Journal | Network | Process> {
+    return Effect.gen({ self: this }, function* () {
+      const process = yield* Process
+      const transport = new Transport(process, yield* Network, "api-server", "kubectl")
+      this.#ports = { process, journal: yield* Journal, transport }
+    })
+  }
+
+  play({ recording }: StepOf<"kubectl">, number: number): Effect.Effect<Ending> {
+    // Reports count the deployment as step 1.
+    const unexercised = (why: string): Ending => ({ outcome: "ok", unexercised: `step ${number + 1} (kubectl) ${why}` })
+    const command = recording === undefined ? this.live : replayOf(recording)
+    if (command === undefined) return Effect.succeed(unexercised("was not run"))
+    return Effect.gen({ self: this }, function* () {
+      const closers: Array<() => void> = []
+      let isAsRecorded = true
+      for (;;) {
+        yield* this.#pause(recording === undefined ? number : undefined)
+        const action = command.nextAction()
+        if (action === undefined) break
+        if ("wait_ms" in action) yield* Effect.sleep(action.wait_ms)
+        else {
+          const answer = answerOf(yield* this.#send(action.request as Request, command, closers))
+          isAsRecorded &&= (action.answer ?? answer) === answer
+        }
+      }
+      for (const close of closers) close()
+      if (!isAsRecorded) return unexercised("got other responses than the recorded kubectl, so its result is unknown")
+      return recording?.failure === undefined ? { outcome: "ok" } : { outcome: "failed", message: recording.failure }
+    })
+  }
+
+  #pause(liveStep: number | undefined): Effect.Effect<void> {
+    const { process } = this.#ports!
+    const mailbox = process.mailbox<void>()
+    this.pausedStep = liveStep
+    if (liveStep !== undefined) this.#world.kernel.interrupt()
+    process.after(0, () => {
+      this.pausedStep = undefined
+      mailbox.send()
+    })
+    return mailbox.take
+  }
+
+  /** It never repeats a request, because kubectl decides that. A watch adds its end to `closers`. */
+  #send(request: Request, command: LiveCommand, closers: Array<() => void>): Effect.Effect<CallResult> {
+    const { journal, process, transport } = this.#ports!
+    const id = ++this.#lastId
+    const isRecorded = isMutation(request) && isJournalled(request)
+    const recorder = isRecorded
+      ? recorderOf(journal, `${process.incarnation}.${id}`, request, requestTimeout_ms)
+      : undefined
+    const mailbox = request.verb === "watch" ? transport.openWatch(id) : undefined
+    const options = { timeout_ms: requestTimeout_ms, onSent: recorder?.sent }
+    return Effect.map(transport.call(id, request, kindOf(request), options), (result) => {
+      recorder?.ended(result)
+      const onMail = command.onResult(result)
+      if (mailbox === undefined) return result
+      closers.push(() => {
+        transport.cancelWatch(id)
+        mailbox.send("closed")
+      })
+      const forward: Effect.Effect<void> = Effect.flatMap(mailbox.take, (mail) => {
+        onMail?.(mail)
+        return mail === "closed" ? Effect.void : forward
+      })
+      if (result.type === "watching") process.fork(forward)
+      return result
+    })
+  }
+}

@@ -1,0 +1,109 @@
+/** Traces that hold the input of a run and a digest in place of its events, which are computed when they are read. */
+import { createHash } from "node:crypto"
+import { Schema } from "effect"
+import { Line } from "#model/events.ts"
+import { deadline_max_ms, healedLimit_ms } from "#harness/checks/users/rounds.ts"
+import { scriptChecks } from "#harness/options/script-checks.ts"
+import type { RunInput } from "#harness/generate/run-input.ts"
+import { headerOf } from "#harness/options/checks.ts"
+import { runInputOf, type StoredTrace } from "#harness/saved/stored.ts"
+import { runBlocking, type Sliced } from "#harness/processes/slices.ts"
+import { BadInput, nameOf } from "#harness/files/bad-input.ts"
+import { type Options, Run, slicedRun } from "#harness/run.ts"
+import { simulatorVersion } from "#harness/run/simulator-version.ts"
+import { pinned } from "#harness/shrink/counterexample.ts"
+import { encodeFooter, encodeHeader, encodeLine, type Header, omitsEvents } from "#traces/format.ts"
+
+interface Computed {
+  readonly header: Header
+  readonly text: ReadonlyArray<string>
+  /** Present if these are not the events of the original run. */
+  readonly note?: string
+}
+
+const decodeLine = Schema.decodeUnknownSync(Line)
+
+const digestOf = <Event>(events: ReadonlyArray<Event>, encode: (event: Event) => string): string => {
+  const hash = createHash("sha256")
+  for (const event of events) hash.update(`${encode(event)}\n`)
+  return hash.digest("hex")
+}
+
+/** The text of the trace without its events. */
+export const inputTraceOf = ({ input, ...header }: Header, lines: ReadonlyArray<Line>): string => {
+  const omittedEvents = { count: lines.length, sha256: digestOf(lines, encodeLine) }
+  return `${encodeHeader({ ...header, omittedEvents, input })}\n${encodeFooter(0)}\n`
+}
+
+/** Runs the input without properties, and passes each event to `take`, until that returns false. */
+export function* uncheckedRun(
+  input: RunInput,
+  take: (line: Line) => boolean,
+  options: Pick<Options, "controllers" | "parts"> = {},
+  signal?: AbortSignal
+): Sliced<void> {
+  let isOver = false
+  const listen = (line: Line): void => void (isOver ||= !take(line))
+  // A user's property may have kept the original run going.
+  const healed_ms = input.healed_ms === 0 ? 0 : healedLimit_ms(input.healed_ms) + deadline_max_ms
+  const longest = { ...input, healed_ms }
+  for (const _ of new Run(longest, { ...options, properties: [], patient: true, listen }).slices(signal)) {
+    if (isOver) break
+    yield
+  }
+}
+
+/** The first events of a run that no property checks. */
+export function* firstEvents(
+  input: RunInput,
+  count: number,
+  options: Pick<Options, "controllers" | "parts">,
+  signal?: AbortSignal
+): Sliced<ReadonlyArray<string>> {
+  const text: Array<string> = []
+  yield* uncheckedRun(input, (line) => text.length < count && text.push(encodeLine(line)) < count, options, signal)
+  return text
+}
+
+/**
+ * The events that the header's digest describes, or undefined if this simulator computes others. Properties decide
+ * only when a run with a script ends, so the number of events takes their place, and the user's own are not needed.
+ */
+export function* originalEvents(
+  { omittedEvents }: Header,
+  input: RunInput,
+  signal?: AbortSignal
+): Sliced<ReadonlyArray<string> | undefined> {
+  const { count, sha256 } = omittedEvents!
+  const text = yield* firstEvents(input, count, {}, signal)
+  return digestOf(text, String) === sha256 ? text : undefined
+}
+
+export function* computeEvents(stored: Header, file: string, signal?: AbortSignal): Sliced<Computed> {
+  const { isInputOnly, omittedEvents: _, ...header } = stored
+  const input = runInputOf(header.input, file)
+  if (input.script === undefined) throw new BadInput({ message: `${file} has neither events nor a script` })
+  const original = stored.omittedEvents && (yield* originalEvents(stored, input, signal))
+  if (original !== undefined) return { header, text: original }
+
+  const text: Array<string> = []
+  const record = (line: Line): void => void text.push(encodeLine(line))
+  const { broken } = yield* slicedRun(input, { ...scriptChecks(input.script), record }, signal)
+  if (signal?.aborted === true) return { header, text: [] }
+  if (isInputOnly === true) return { header: headerOf(input, broken, { why: header.why }), text }
+  const cause =
+    header.simulator === simulatorVersion
+      ? "the input was edited"
+      : `simulator version ${header.simulator} wrote the input, and version ${simulatorVersion} computed the events`
+  const note = `${cause}, so the events differ from those of the original run`
+  const why = `${header.why}; ${note}`
+  return { header: headerOf(broken === undefined ? input : pinned(input, broken), broken, { why }), text, note }
+}
+
+/** Computes the events of a trace that omits them, and warns if they are not the original ones. Throws BadInput. */
+export const withEvents = (trace: StoredTrace, file: string): StoredTrace => {
+  if (!omitsEvents(trace.header)) return trace
+  const { header, note, text } = runBlocking(computeEvents(trace.header, file))
+  if (note !== undefined) console.error(`plimsoll: warning: ${nameOf(file)}: ${note}`)
+  return { header: header as StoredTrace["header"], text, lines: text.map((line) => decodeLine(JSON.parse(line))) }
+}

@@ -1,0 +1,104 @@
+/** Reads a `kubectl` step of a scenario. */
+import { existsSync, statSync } from "node:fs"
+import { resolve } from "node:path"
+import { duration_ms } from "#model/events/expectation.ts"
+import type { ScriptObject, StepOf } from "#model/events/steps.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { badInputAt, type Located, parseDocuments } from "#harness/files/documents.ts"
+import { readText } from "#harness/files/text.ts"
+import { shellWord } from "#harness/shell-word.ts"
+import { type Arguments, isSet, lastFlag, readArguments } from "#harness/scenario/kubectl/arguments.ts"
+import { type Timers, timersOf } from "#harness/scenario/kubectl/timers.ts"
+import { wordsOf } from "#harness/scenario/kubectl/words.ts"
+import { objectsIn } from "#harness/manifests/render/manifest.ts"
+import type { Body } from "#harness/scenario/schema.ts"
+
+/** What it takes to run the command, and to judge its result. */
+export interface Invocation extends Pick<Arguments, "command"> {
+  readonly step: StepOf<"kubectl">
+  readonly timers: Timers
+  readonly stdin: string
+  /** The working directory. */
+  readonly directory: string
+  /** True if the step expects the command to fail. */
+  readonly fails: boolean
+  /** The texts that the output must contain. */
+  readonly prints: ReadonlyArray<string>
+  /** True if the command runs until the user ends it. */
+  readonly isEndless: boolean
+  /** True if the command only reads, and the step does not check its output. The report then shows that output. */
+  readonly onlyPrints: boolean
+  /** True if kubectl computes the ages in its output itself. */
+  readonly printsAges: boolean
+  /** The value of a drain's --skip-wait-for-delete-timeout, if it is in effect. */
+  readonly skipAfter_s: number | undefined
+  /** The objects in its files, as far as they can be read. Later steps may name them. */
+  readonly objects: ReadonlyArray<ScriptObject>
+}
+
+const printingCommands = "api-resources api-versions cluster-info describe events explain get version".split(" ")
+
+/** Go reads a leading zero as the sign of an octal number. */
+const goInteger = (text = ""): number => Number(text.replaceAll("_", "").replace(/^\+?0(?=\d)/, "0o"))
+
+const inputText = (stdin: Body<"kubectl">["stdin"] = ""): string =>
+  typeof stdin === "string"
+    ? stdin
+    : [stdin]
+        .flat()
+        .map((object) => `---\n${JSON.stringify(object)}\n`)
+        .join("")
+
+const objectsOfFile = (file: string, directory: string, stdin: string): ReadonlyArray<ScriptObject> => {
+  const path = resolve(directory, file)
+  if (file !== "-" && !(existsSync(path) && statSync(path).isFile())) return []
+  try {
+    const manifests = parseDocuments(file === "-" ? stdin : readText(path), file).flatMap((at) => objectsIn(at))
+    return manifests.map(({ object }) => object)
+  } catch (error) {
+    // kubectl reports a malformed file when its step runs.
+    if (error instanceof BadInput) return []
+    throw error
+  }
+}
+
+const parsed = (at: Located, line: string): { readonly words: ReadonlyArray<string>; readonly read: Arguments } => {
+  try {
+    const words = wordsOf(line)
+    return { words, read: readArguments(words) }
+  } catch (error) {
+    throw badInputAt(at, ["command"], (error as Error).message)
+  }
+}
+
+/** Paths are relative to `directory`, and `namespace` is the default one. Throws BadInput. */
+export const invocationAt = (at: Located, body: Body<"kubectl">, directory: string, namespace: string): Invocation => {
+  const { read, words } = parsed(at, body.command)
+  const { command, files, subcommand } = read
+  if (files.includes("-") && body.stdin === undefined) throw badInputAt(at, ["command"], '-f - needs "stdin"')
+  const valueOf = (...names: ReadonlyArray<string>): string | undefined => lastFlag(read, ...names)?.value
+  const isPrinting = printingCommands.includes(command) || (command === "rollout" && subcommand === "history")
+  const isEndless = isPrinting && (isSet(read, "-w", "--watch") || isSet(read, "--watch-only"))
+  const timers = timersOf(words, read, body.timeout === undefined ? undefined : duration_ms(body.timeout), isEndless)
+  const skipAfter_s = goInteger(valueOf("--skip-wait-for-delete-timeout"))
+  const stdin = inputText(body.stdin)
+  const commandNamespace = valueOf("-n", "--namespace") ?? namespace
+  const withNamespace = (object: ScriptObject): ScriptObject => ({
+    ...object,
+    metadata: { ...object.metadata, namespace: object.metadata.namespace ?? commandNamespace }
+  })
+  return {
+    step: { type: "kubectl", command: words.map(shellWord).join(" "), timeout_ms: timers.timeout.after_ms },
+    command,
+    timers,
+    stdin,
+    directory,
+    fails: body.fails === true,
+    prints: [body.prints ?? []].flat(),
+    isEndless,
+    onlyPrints: isPrinting && body.prints === undefined,
+    printsAges: command === "describe" || (command === "events" && lastFlag(read, "-o", "--output") === undefined),
+    skipAfter_s: skipAfter_s > 0 ? skipAfter_s : undefined,
+    objects: files.flatMap((file) => objectsOfFile(file, directory, stdin)).map(withNamespace)
+  }
+}

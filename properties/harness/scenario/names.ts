@@ -1,0 +1,101 @@
+/** Resolves the names in a scenario's steps: kinds, objects, nodes and zones. Every function throws BadInput. */
+import type { ScriptObject, Target } from "#model/events/steps.ts"
+import { builtInKind, builtInResources, isDefinition } from "#model/kinds/catalogue.ts"
+import type { Topology } from "#harness/generate/run-input.ts"
+import { fieldOf } from "#harness/objects/demand.ts"
+import { badInputAt, type Located } from "#harness/files/documents.ts"
+import { nearestHint } from "#properties/framework/nearest-name.ts"
+import type { Upgrade } from "#harness/manifests/application/plan.ts"
+
+/** What the names can refer to. */
+export interface Scope {
+  /** The objects of the manifests and of the `apply` steps. */
+  readonly objects: ReadonlyArray<ScriptObject>
+  readonly namespace: string
+  readonly topology: Topology
+  /** Present if the scenario has `from`. */
+  readonly upgrade?: Pick<Upgrade, "helm" | "to"> | undefined
+}
+
+const listed_max = 30
+
+/** The message lists all names of a vocabulary, such as the steps, and otherwise only the first ones. */
+export const oneOf = (
+  at: Located, what: string, name: string, known: Iterable<string>, isVocabulary = false
+): string => {
+  const all = [...new Set(known)]
+  if (all.includes(name)) return name
+  if (isVocabulary) {
+    throw badInputAt(at, [], `unknown ${what} "${name}"${nearestHint(what, name, all)}; expected ${all.join(", ")}`)
+  }
+  const rest = all.length > listed_max ? ` …${nearestHint(what, name, all)}` : ""
+  throw badInputAt(at, [], `unknown ${what} "${name}"; ` + (all.length === 0 ? "the scenario has none"
+    : `expected ${all.slice(0, listed_max).join(", ")}${rest}`))
+}
+
+interface NamedKind {
+  readonly resource: string
+  readonly kind: string
+  readonly namespaced: boolean
+  /** What kubectl accepts for it. */
+  readonly names: ReadonlyArray<unknown>
+}
+
+const kindsOf = (objects: ReadonlyArray<ScriptObject>): ReadonlyArray<NamedKind> => [
+  ...builtInResources.map((resource) => {
+    const { group, kind, namespaced, shortNames } = builtInKind(resource)!
+    return { resource, kind, namespaced,
+      names: [kind, resource, `${kind}.${group}`, `${resource}.${group}`, ...shortNames] }
+  }),
+  ...objects.filter(isDefinition).map((definition) => {
+    const [kind, plural, group, shortNames] = ["names.kind", "names.plural", "group", "names.shortNames"]
+      .map((path) => fieldOf(definition, `spec.${path}`))
+    const resource = `${String(plural)}.${String(group)}`
+    return { resource, kind: String(kind), namespaced: fieldOf(definition, "spec.scope") === "Namespaced",
+      names: [kind, plural, resource, `${String(kind)}.${String(group)}`, shortNames ?? []].flat() }
+  })
+]
+
+export const findKind = (text: string, { objects }: Pick<Scope, "objects">): NamedKind | undefined =>
+  kindsOf(objects).find(({ names }) => names.some((name) => String(name).toLowerCase() === text.toLowerCase()))
+
+export const kindAt = (at: Located, text: string, scope: Scope): NamedKind => {
+  const found = findKind(text, scope)
+  if (found !== undefined) return found
+  throw badInputAt(at, [], `unknown kind "${text}": it is not built in, and no manifest defines it`
+    + nearestHint("kind", text, kindsOf(scope.objects).map(({ kind }) => kind)))
+}
+
+/** A fault names a resource as the API does. With `hasSubresource`, the name may be such as "pods/status". */
+export const checkResource = (at: Located, name: string, hasSubresource: boolean, scope: Scope): void => {
+  const [resource, ...rest] = hasSubresource ? name.split("/") : [name]
+  oneOf(at, "resource", resource!, kindsOf(scope.objects).map((kind) => kind.resource))
+  if (rest.length === 0) return
+  oneOf(at, `subresource of ${resource!}`, rest.join("/"), builtInKind(resource!)?.subresources ?? ["scale", "status"])
+}
+
+/** The namespaces in which the manifests have such an object. */
+export const namespacesOf = (kind: string, name: string, { objects }: Pick<Scope, "objects">): ReadonlyArray<string> =>
+  [...new Set(objects.filter((one) => one.kind === kind && one.metadata.name === name)
+    .map(({ metadata }) => metadata.namespace ?? ""))]
+
+/** Without a namespace, the target is in the only one in which the manifests have it, or else in the scenario's. */
+export const targetAt = (
+  at: Located, given: { readonly target: string; readonly namespace?: string | undefined }, scope: Scope
+): Target => {
+  const [text, name] = given.target.split("/") as [string, string]
+  const { kind, namespaced, resource } = kindAt(at, text, scope)
+  const [only, other] = namespacesOf(kind, name, scope)
+  const fallback = other === undefined ? only ?? scope.namespace : scope.namespace
+  return { resource, kind, namespace: namespaced ? given.namespace ?? fallback : "", name }
+}
+
+/** The last manifest of the target, which must be of one of these kinds. */
+export const manifestAt = (at: Located, target: Target, kinds: ReadonlyArray<string>, scope: Scope): ScriptObject => {
+  if (!kinds.includes(target.kind)) {
+    throw badInputAt(at, [], `this step takes a ${kinds.join(" or ")}, found a ${target.kind}`)
+  }
+  const candidates = scope.objects.filter(({ kind }) => kind === target.kind)
+  const names = candidates.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`)
+  return candidates[names.lastIndexOf(oneOf(at, target.kind, `${target.namespace}/${target.name}`, names))]!
+}

@@ -1,0 +1,17 @@
+/** Reads the lists and the paths in a scenario. */
+import { existsSync } from "node:fs"
+import { isAbsolute, join } from "node:path"
+import { isDynamicPattern } from "tinyglobby"
+import { badInputAt, childOf, type Located } from "#harness/files/documents.ts"
+
+export const itemsOf = (at: Located): ReadonlyArray<Located> => {
+  if (Array.isArray(at.value)) return at.value.map((_, index) => childOf(at, index))
+  return at.value === undefined ? [] : [at]
+}
+
+/** Throws BadInput. */
+export const pathAt = (at: Located, directory: string): string => {
+  const path = isAbsolute(String(at.value)) ? String(at.value) : join(directory, String(at.value))
+  if (existsSync(path) || isDynamicPattern(String(at.value))) return path
+  throw badInputAt(at, [], `cannot read ${path}: there is no such file`)
+}

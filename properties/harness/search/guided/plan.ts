@@ -1,0 +1,46 @@
+/** How a campaign divides its budget with the search for counterexamples to the selected properties. */
+import type { Property } from "#properties/framework/property.ts"
+import type { Choice, Selection } from "#harness/checks/selection.ts"
+
+/**
+ * Without a flag that gives a budget, each worker's search ends after this much work at the latest. The unit is that of
+ * `costOf`, about one event, so a busy machine tries as much as an idle one.
+ */
+export const searchCost_max = 5_000_000 // ASSUMED: about two CPU minutes.
+/** With --on-kubernetes, most of the work is not simulated, so the limit is a time. */
+const realSearchMinutes_max = 5
+
+export interface SearchPlan {
+  /** True with --only. Otherwise the campaign with the built-in properties follows. */
+  readonly isAlone: boolean
+  readonly runs?: number | undefined
+  readonly minutes?: number | undefined
+  readonly cost?: number
+  readonly stopsWithoutProgress: boolean
+  /** The ids of the properties that a recording has refuted already. */
+  readonly refuted?: ReadonlyArray<string> | undefined
+  /** With --on-kubernetes: the version of the real components, and the directory of their binaries. */
+  readonly real?: { readonly label: string; readonly directory: string } | undefined
+}
+
+/** The ids of the properties that the search is for: those that --only names, or else the user's. */
+export const soughtIn = ({ all, ids, own }: Selection, { only = [] }: Choice): ReadonlySet<string> =>
+  new Set((only.length > 0 ? all : own).map(({ id }) => id).filter((id) => ids.has(id)))
+
+/** Those of them that the user has written. */
+export const usersIn = ({ ids, own }: Selection): ReadonlyArray<Property> => own.filter(({ id }) => ids.has(id))
+
+interface Budget {
+  readonly onKubernetes?: boolean
+  readonly runs?: number | undefined
+  readonly minutes?: number | undefined
+}
+
+/** `budget` has the values of the flags. */
+export const searchPlanOf = (isAlone: boolean, { minutes, onKubernetes, runs }: Budget): SearchPlan => {
+  if (runs === undefined && minutes === undefined) {
+    const limit = onKubernetes ? { minutes: realSearchMinutes_max } : { cost: searchCost_max }
+    return { isAlone, ...limit, stopsWithoutProgress: true }
+  }
+  return { isAlone, runs, minutes: isAlone ? minutes : minutes && minutes / 2, stopsWithoutProgress: false }
+}

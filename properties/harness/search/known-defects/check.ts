@@ -1,0 +1,93 @@
+/** Checks a user's properties on the recordings of all known defects of a release. */
+import { defaultRelease } from "#model/kinds/releases.ts"
+import type { Property } from "#properties/framework/property.ts"
+import { isInRelease, type KnownDefect } from "#properties/framework/property/known-defect.ts"
+import { needsOf } from "#properties/framework/required-events.ts"
+import type { RecordingsTask } from "#harness/search/guided/task.ts"
+import type { Broken } from "#harness/checks/violation.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { run } from "#harness/run.ts"
+import { inputOfFile } from "#harness/search/known-defects/defect-input.ts"
+import { isRecorded, readRecording, type Recording } from "#harness/search/known-defects/recording.ts"
+import { violationsIn } from "#harness/search/known-defects/violations.ts"
+import { knownDefects } from "#properties/known-defects.ts"
+
+/** A recording that violates a property. */
+export interface Witness {
+  readonly defect: KnownDefect
+  readonly recording: Recording
+  readonly broken: Broken
+}
+
+/** What the recordings say of one property. */
+export interface Refutation {
+  readonly property: Property
+  /** The one with the fewest events before its violation comes first. */
+  readonly witnesses: ReadonlyArray<Witness>
+  /** Those of the defects that the user accepts. */
+  readonly waived: ReadonlyArray<Witness>
+  /** True if the simulator may violate the property too. The search can then give a smaller counterexample. */
+  readonly isSimulated: boolean
+}
+
+export interface CheckedRecordings {
+  readonly count: number
+  readonly events: number
+  /** The real components of the recordings. */
+  readonly on: string | undefined
+  readonly refutations: ReadonlyArray<Refutation>
+  /** For each property that has thrown an exception, the first recording in which it did. */
+  readonly exceptions: ReadonlyArray<Witness>
+  /** The properties that need events which no recording has. */
+  readonly skipped: ReadonlyArray<Property>
+}
+
+/** ASSUMED: few defects have the same symptom. What more recordings show is ordinary behaviour. */
+const defectsOfSymptom_max = 2
+
+const isCheckable = (property: Property): boolean => property.isOurs !== true && needsOf(property).every(isRecorded)
+
+const mayViolateSimulated = (defect: KnownDefect, property: Property): boolean =>
+  defect.isSimulated ||
+  run(inputOfFile(packageFile(defect.scenario)), { properties: [property] }).broken?.id === property.id
+
+const refutationOf = (property: Property, all: ReadonlyArray<Witness>, waived: ReadonlyArray<string>): Refutation => {
+  const sizeOf = ({ broken, recording }: Witness): number => broken.line?.seq ?? recording.lines.length
+  const isWaived = ({ defect }: Witness): boolean => waived.includes(defect.name)
+  const open = all.filter((witness) => !isWaived(witness)).toSorted((a, b) => sizeOf(a) - sizeOf(b))
+  const isSimulated =
+    open.length > defectsOfSymptom_max || open.some(({ defect }) => mayViolateSimulated(defect, property))
+  return { property, witnesses: open, waived: all.filter(isWaived), isSimulated }
+}
+
+/** Throws BadInput. */
+export const checkRecordings = (task: RecordingsTask): CheckedRecordings => {
+  const { kubernetes = defaultRelease, waived } = task
+  const unknown = waived.find((name) => !knownDefects.some((defect) => defect.name === name))
+  if (unknown !== undefined) {
+    throw new BadInput({
+      message: `--waive ${unknown}: no known defect has this name; docs/reference/bugs-found.md lists them`
+    })
+  }
+  const wanted = task.properties.filter(({ kind }) => kind !== "sometimes")
+  const properties = wanted.filter(isCheckable)
+  const all: Array<Witness> = []
+  let count = 0
+  let events = 0
+  let on: string | undefined
+  for (const defect of properties.length === 0 ? [] : knownDefects) {
+    const recording = isInRelease(defect, kubernetes) ? readRecording(defect.name) : undefined
+    if (recording === undefined) continue
+    count++
+    events += recording.lines.length
+    on = recording.on
+    all.push(...violationsIn(recording, properties).map((broken) => ({ defect, recording, broken })))
+  }
+  const refutations = properties.flatMap((property) => {
+    const witnesses = all.filter(({ broken }) => broken.id === property.id && broken.thrownBy === undefined)
+    return witnesses.length === 0 ? [] : refutationOf(property, witnesses, waived)
+  })
+  const exceptions = properties.flatMap(({ id }) => all.find(({ broken }) => broken.thrownBy === id) ?? [])
+  return { count, events, on, refutations, exceptions, skipped: wanted.filter((property) => !isCheckable(property)) }
+}

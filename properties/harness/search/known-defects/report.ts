@@ -1,0 +1,167 @@
+/** Adds what the recordings of the known defects have shown to the report of a search. */
+import { relative } from "node:path"
+import { Struct } from "effect"
+import { knownReleases } from "#model/kinds/releases.ts"
+import { isInRelease, type KnownDefect } from "#properties/framework/property/known-defect.ts"
+import { campaignFinding, sizeOf } from "#harness/counterexample/finding.ts"
+import type { RecordingsTask, Searcher } from "#harness/search/guided/task.ts"
+import { plural } from "#harness/counts.ts"
+import { headerOf } from "#harness/options/checks.ts"
+import type { ModeContext } from "#harness/options/mode.ts"
+import { packageFile } from "#harness/package-files.ts"
+import { commandText } from "#harness/report/command-text.ts"
+import { writeText } from "#harness/report/outcome.ts"
+import { writtenIfPossible } from "#harness/report/output-directory.ts"
+import { type Finding, findingOf, listed, optionalRow, type Report } from "#harness/report/report.ts"
+import { writePageBeside } from "#harness/report/write-pages.ts"
+import { stepTexts } from "#harness/counterexample.ts"
+import {
+  type CheckedRecordings,
+  checkRecordings,
+  type Refutation,
+  type Witness
+} from "#harness/search/known-defects/check.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
+import { disturbancesIn, excludingLines } from "#harness/checks/users/assumptions.ts"
+import { make as makeRecorder } from "#traces/recorder.ts"
+
+const namedDefects_max = 5
+
+const releasesOf = (defect: KnownDefect): ReadonlyArray<string> =>
+  knownReleases.filter((release) => isInRelease(defect, release))
+
+const scenarioOf = ({ scenario }: KnownDefect): string => {
+  const fromHere = relative(".", packageFile(scenario))
+  return fromHere.startsWith("..") ? packageFile(scenario) : fromHere
+}
+
+const namesOf = (witnesses: ReadonlyArray<Witness>): string => {
+  const names = witnesses.slice(0, namedDefects_max).map(({ defect }) => defect.name)
+  return names.join(", ") + (witnesses.length > names.length ? ` and ${witnesses.length - names.length} more` : "")
+}
+
+const upstreamOf = ({ source, upstream }: KnownDefect): string => {
+  const threads = [source.includes("#") ? source : undefined, upstream].filter((text) => text !== undefined)
+  return threads.length > 0 ? threads.join("; ") : `no issue is known; the code is ${source}`
+}
+
+const defectRows = ({ defect, recording }: Witness): ReadonlyArray<Fact> => {
+  const { fixedIn, name, says } = defect
+  const fix = fixedIn === undefined ? "no release is known to have fixed it" : `${fixedIn} has fixed it`
+  return [
+    ["Defect", `${name}: ${says}`, `--waive ${name} accepts it`],
+    ["Upstream", upstreamOf(defect)],
+    ["Releases", `${releasesOf(defect).join(", ")}; ${fix}. The recording is of ${recording.on}`]
+  ]
+}
+
+/** A recording also has behaviour that is not its defect's. */
+const doubtOf = ({ isSimulated, witnesses: [first, ...others] }: Refutation): string | undefined => {
+  if (others.length > 0) return `the defect may not be the cause: the recordings of ${namesOf(others)} violate it too`
+  const isWithout = isSimulated && !first!.defect.isSimulated
+  return isWithout ? "the defect is not the cause: the simulator lacks it, and violates the property too" : undefined
+}
+
+/** The trace has no input, because a recording lacks the requests that a replay would need. */
+const findingIn = (refutation: Refutation, task: RecordingsTask, context: ModeContext): Finding => {
+  const witness = refutation.witnesses[0]!
+  const { broken, defect, recording } = witness
+  const { input } = recording
+  const { kubernetes, module } = task
+  const last = broken.line?.seq ?? recording.lines.findLastIndex(({ at_ms }) => at_ms <= broken.at_ms)
+  const lines = recording.lines.slice(0, last + 1)
+  const why = `plimsoll check found it in the recording of the known defect ${defect.name} on ${recording.on}`
+  const header = Struct.omit(headerOf(input, broken, { why, ...(module && { module }) }), ["input", "simulator"])
+  const recorder = makeRecorder()
+  for (const line of lines) recorder.line(line)
+  const file = context.out.pathsFor(broken.id).trace
+  const trace = writtenIfPossible(file, () => writeText(file, recorder.trace(header)))
+  const size = sizeOf(input)
+  const found = { run: 0, count: 1, seed: input.seed, before: size, after: size, isMinimal: true, broken, lines, trace }
+  const steps = input.script && { steps: stepTexts(input.script.objects, lines) }
+  const finding = campaignFinding({ ...found, ...steps, ...(trace && writePageBeside(trace)) }, context.isVerbose)
+  return {
+    ...finding,
+    runs: refutation.witnesses.length,
+    details: [
+      ...defectRows(witness),
+      ...optionalRow("Note", doubtOf(refutation)),
+      ...listed("Assume", excludingLines(disturbancesIn(recording.lines), refutation.property.assume))
+    ],
+    scenario: scenarioOf(defect),
+    replay: commandText(["check"], { properties: module, only: [broken.id], kubernetes, waive: task.waived })
+  }
+}
+
+const waivedFinding = ({ broken, defect }: Witness): Finding => ({
+  ...findingOf(broken),
+  scenario: scenarioOf(defect),
+  waiver: `the known defect ${defect.name} violates it, which --waive accepts`
+})
+
+const summaryOf = ({ count, on, refutations, skipped }: CheckedRecordings): ReadonlyArray<string> => [
+  ...(count === 0 ? [] : [`${plural(count, "known defect")}, as recorded on ${on}`]),
+  ...refutations.map(
+    ({ property, waived, witnesses }) => `  ${property.id}: violated in ${namesOf([...witnesses, ...waived])}`
+  ),
+  ...skipped.map(({ id }) => `${id} was not checked on them, because it needs Leases or the components' own events`)
+]
+
+const jsonOf = ({ count, on, refutations, skipped }: CheckedRecordings): object => ({
+  count,
+  on,
+  skipped: skipped.map(({ id }) => id),
+  violations: refutations.flatMap(({ property, waived, witnesses }) =>
+    [...witnesses, ...waived].map(({ defect }) => ({
+      property: property.id,
+      defect: defect.name,
+      upstream: upstreamOf(defect),
+      releases: releasesOf(defect),
+      scenario: scenarioOf(defect),
+      isWaived: waived.some((witness) => witness.defect === defect)
+    }))
+  )
+})
+
+/** A counterexample of the search is shrunk, so it takes the place of a recording. */
+const withRecordings = (
+  report: Report,
+  checked: CheckedRecordings,
+  task: RecordingsTask,
+  context: ModeContext
+): Report => {
+  const { exceptions, refutations } = checked
+  const isNews = ({ property, witnesses }: Refutation): boolean =>
+    witnesses.length > 0 && !report.findings.some((finding) => finding.property === property.id)
+  const waived = refutations.flatMap((refutation) => refutation.waived)
+  const unused = task.waived.filter((name) => !waived.some(({ defect }) => defect.name === name))
+  const thrown = exceptions.map(
+    ({ broken, defect }) =>
+      `${broken.thrownBy} threw an exception on the recording of ${defect.name}: ${broken.found.split("\n")[0]}`
+  )
+  return {
+    ...report,
+    findings: [
+      ...refutations.filter(isNews).map((refutation) => findingIn(refutation, task, context)),
+      ...report.findings,
+      ...waived.map(waivedFinding)
+    ],
+    undecided: [...report.undecided, ...thrown],
+    warnings: [
+      ...(report.warnings ?? []),
+      ...unused.map((name) => ({ id: "check.unused-waiver", message: `--waive ${name} has accepted nothing` }))
+    ],
+    facts: [...listed("Recordings", summaryOf(checked)), ...report.facts],
+    statistics: { ...report.statistics, events: (report.statistics.events ?? 0) + checked.events },
+    json: (conclusion) => ({ ...report.json(conclusion), recordings: jsonOf(checked) })
+  }
+}
+
+export const onRecordings: Searcher["onRecordings"] = (task) => {
+  const checked = checkRecordings(task)
+  const refuted = checked.refutations.filter(({ isSimulated, witnesses }) => !isSimulated && witnesses.length > 0)
+  return {
+    refuted: refuted.map(({ property }) => property.id),
+    addTo: (report, context) => withRecordings(report, checked, task, context)
+  }
+}

@@ -1,0 +1,47 @@
+/** `check --properties FILE --on-kubernetes`. It needs Go, and Linux with unprivileged user namespaces. */
+import { rmSync, writeFileSync } from "node:fs"
+import { join } from "node:path"
+import { expect, it, onTestFinished, vi } from "vitest"
+import { packageFile } from "#harness/package-files.ts"
+import { inProcess, newDirectory } from "#properties/testing/cli.ts"
+import { GOFLAGS } from "#properties/testing/go.ts"
+
+/** No simulated run can violate it, however the simulator changes. */
+const onlySimulated = `import { always } from ${JSON.stringify(packageFile("properties/framework/property.ts"))}
+export const simulated = always({
+  id: "mine.simulated",
+  says: "no real component writes a pod",
+  each: "pods",
+  check: (_, { line }) => !line.event.writer.startsWith("external/") || "was written by a real component"
+})
+`
+
+it(
+  "finds what only the real components do, repeats it, and replays it without Go",
+  { timeout: 1_800_000 },
+  async () => {
+    const directory = newDirectory()
+    onTestFinished(() => {
+      vi.unstubAllEnvs()
+      rmSync(directory, { recursive: true })
+    })
+    vi.stubEnv("GOFLAGS", GOFLAGS)
+    const module = join(directory, "properties.mjs")
+    writeFileSync(module, onlySimulated)
+    const jsonOf = async (name, ...words) => {
+      const { stderr, stdout } = await inProcess(...words, "--json", "--out", join(directory, name))
+      expect(stdout, stderr).not.toBe("")
+      return JSON.parse(stdout)
+    }
+
+    const flags = ["--only=mine.*", "--no-examples", "--runs=40", "--seed=1", "--jobs=1", "--shrink-seconds=0"]
+    const { onKubernetes, report } = await jsonOf("check", "check", "--properties", module, ...flags, "--on-kubernetes")
+    expect([onKubernetes.runs, report.findings.length]).toEqual([1, 1])
+    const [{ message, property, scenario, trace }] = report.findings
+    const again = await jsonOf("run", "run", scenario, "--on-kubernetes")
+    expect(again.report.findings).toMatchObject([{ property, message }])
+
+    vi.stubEnv("PATH", directory)
+    expect((await inProcess("replay", trace, "--properties", module)).stdout).toContain("byte for byte")
+  }
+)

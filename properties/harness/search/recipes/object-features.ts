@@ -1,0 +1,181 @@
+/** The features that are further objects: those that select the workload's pods, limit them, or are used by them. */
+import {
+  apiVersionOf,
+  deployment,
+  entry,
+  type Features,
+  type Fields,
+  finalizer,
+  object,
+  oneOf,
+  priorityClass,
+  scalable,
+  web,
+  webLabels
+} from "#harness/search/recipes/feature.ts"
+import { claimSpec, dataMount } from "#harness/search/recipes/workload-features.ts"
+
+const selector = { matchLabels: webLabels }
+const ports = [{ port: 80, targetPort: 8080 }]
+const endpoints = { causes: "endpointslices endpoints serving" }
+
+const service = (spec: Fields, name: string = web): Fields =>
+  object("v1", "Service", name, { spec: { selector: { app: name }, ports, ...spec } })
+
+const serviceFeatures: Features = {
+  service: entry({ objects: [service({})] }, endpoints),
+  headless: entry({ objects: [service({ clusterIP: "None" })] }, endpoints),
+  unreadyAddresses: entry({ objects: [service({ publishNotReadyAddresses: true })] }, endpoints),
+  exposed: entry(
+    {
+      objects: [service({ type: oneOf("NodePort", "LoadBalancer"), externalTrafficPolicy: oneOf(undefined, "Local") })]
+    },
+    { causes: "nodePort loadBalancer ingress" }
+  ),
+  localTraffic: entry(
+    { objects: [service({ internalTrafficPolicy: oneOf(undefined, "Local"), trafficDistribution: "PreferSameZone" })] },
+    { causes: "hints" }
+  ),
+  withoutSelector: entry({ objects: [object("v1", "Service", "outside", { spec: { ports } })] }),
+  dependency: entry(
+    {
+      podMetadata: { annotations: { "plimsoll/ready-needs": "db" } },
+      container: { readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 5 } },
+      objects: [deployment("db", 1), service({}, "db")]
+    },
+    { causes: "Ready ready" }
+  )
+}
+
+const budget = (name: string): Fields =>
+  object("policy/v1", "PodDisruptionBudget", name, {
+    spec: oneOf<Fields>(
+      { selector, minAvailable: oneOf<unknown>(1, 2, "100%") },
+      { selector, maxUnavailable: oneOf(0, 1), unhealthyPodEvictionPolicy: oneOf(undefined, "AlwaysAllow") }
+    )
+  })
+
+const quotaLimits = oneOf<Fields>(
+  { pods: oneOf("1", "2", "3") },
+  { pods: oneOf("1", "2", "3") },
+  { "requests.cpu": oneOf("1", "4") },
+  { persistentvolumeclaims: "1", services: "1" }
+)
+const containerLimits = oneOf<Fields>(
+  { type: "Container", default: { cpu: "1", memory: "256Mi" } },
+  { type: "Container", max: { cpu: "500m" } },
+  { type: "Container", min: { cpu: "200m" } }
+)
+
+const daemonSet = object("apps/v1", "DaemonSet", "agent", {
+  spec: {
+    selector: { matchLabels: { app: "agent" } },
+    template: { metadata: { labels: { app: "agent" } }, spec: { containers: [{ name: "main", image: "agent:1" }] } }
+  }
+})
+
+const policyFeatures: Features = {
+  budget: entry({ objects: [budget(web)] }, { causes: "disruptionsAllowed currentHealthy desiredHealthy" }),
+  secondBudget: entry({ objects: [budget("second")] }, { needs: ["budget"] }),
+  quota: entry(
+    { objects: [object("v1", "ResourceQuota", "quota", { spec: { hard: quotaLimits } })] },
+    { causes: "used" }
+  ),
+  limitRange: entry({ objects: [object("v1", "LimitRange", "limits", { spec: { limits: [containerLimits] } })] }),
+  priority: entry(
+    {
+      pod: { priorityClassName: "normal" },
+      objects: [priorityClass("normal", oneOf(-10, 100), { preemptionPolicy: oneOf(undefined, "Never") })]
+    },
+    { causes: "priority" }
+  ),
+  critical: entry({ pod: { priorityClassName: "system-node-critical" } }, { causes: "priority" }),
+  defaultPriority: entry({ objects: [priorityClass("usual", 10, { globalDefault: true })] }),
+  autoscaler: entry(
+    (kind) => ({
+      objects: [
+        object("autoscaling/v2", "HorizontalPodAutoscaler", web, {
+          spec: {
+            scaleTargetRef: { apiVersion: apiVersionOf(kind), kind, name: web },
+            minReplicas: oneOf(1, 2),
+            maxReplicas: oneOf(2, 4),
+            behavior: oneOf(undefined, { scaleDown: { stabilizationWindowSeconds: 0 } })
+          }
+        })
+      ]
+    }),
+    { kinds: scalable, needs: ["requests"], causes: "desiredReplicas currentReplicas" }
+  ),
+  daemon: entry({ objects: [daemonSet] }, { weight: 3 }),
+  neighbour: entry({ objects: [deployment("other", oneOf(1, 2), {}, { resources: { requests: { cpu: "2" } } })] })
+}
+
+const storage = { causes: "persistentvolumes volumeattachments volumeName Bound" }
+export const usesClaim = {
+  pod: { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] },
+  container: dataMount
+}
+const claim = (spec: Fields = {}): Fields =>
+  object("v1", "PersistentVolumeClaim", "data", { spec: { ...claimSpec, ...spec } })
+const reclaimPolicy = oneOf("Retain", "Delete")
+const settings = (kind: string, rest: Fields): Fields =>
+  object("v1", kind, "settings", { ...rest, immutable: oneOf(undefined, true) })
+
+const storageFeatures: Features = {
+  claim: entry({ ...usesClaim, objects: [claim()] }, storage),
+  unusedClaim: entry({ objects: [claim()] }, { causes: "Pending" }),
+  storageClass: entry(
+    {
+      objects: [
+        object("storage.k8s.io/v1", "StorageClass", "disks", {
+          metadata: { annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
+          provisioner: "csi.example.com",
+          reclaimPolicy,
+          volumeBindingMode: oneOf("Immediate", "WaitForFirstConsumer")
+        })
+      ]
+    },
+    { needs: ["claim"], causes: "persistentVolumeReclaimPolicy Released" }
+  ),
+  existingVolume: entry(
+    {
+      ...usesClaim,
+      objects: [
+        object("v1", "PersistentVolume", "disk", {
+          spec: {
+            accessModes: ["ReadWriteOnce"],
+            capacity: { storage: oneOf("1Gi", "5Gi") },
+            hostPath: { path: "/disk" },
+            persistentVolumeReclaimPolicy: reclaimPolicy
+          }
+        }),
+        claim({ accessModes: ["ReadWriteOnce"], storageClassName: "" })
+      ]
+    },
+    { causes: "claimRef Released Available" }
+  ),
+  ephemeralVolume: entry(
+    {
+      pod: { volumes: [{ name: "data", ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }] },
+      container: dataMount
+    },
+    { causes: "persistentvolumeclaims" }
+  ),
+  configMap: entry({
+    container: { envFrom: [{ configMapRef: { name: "settings" } }] },
+    objects: [
+      settings("ConfigMap", {
+        data: { mode: oneOf("a", "b") },
+        metadata: { finalizers: oneOf(undefined, [finalizer]) }
+      })
+    ]
+  }),
+  secret: entry({
+    pod: { volumes: [{ name: "settings", secret: { secretName: "settings" } }] },
+    container: { volumeMounts: [{ name: "settings", mountPath: "/settings" }] },
+    objects: [settings("Secret", {})]
+  }),
+  serviceAccount: entry({ pod: { serviceAccountName: web }, objects: [object("v1", "ServiceAccount", web)] })
+}
+
+export const objectFeatures: Features = { ...serviceFeatures, ...policyFeatures, ...storageFeatures }

@@ -1,0 +1,207 @@
+/** Turns the results of a campaign into its report. `check` and `merge` share it. */
+import { nameOf, situations, type Summary, variedSituations } from "#harness/search/tally.ts"
+import { conditionCoverage } from "#harness/search/campaign/target-counts.ts"
+import type { Coverage } from "#harness/checks/conformance/coverage.ts"
+import type { Choice } from "#harness/checks/selection.ts"
+import { plural } from "#harness/counts.ts"
+import { componentNames } from "#harness/generate/component-names.ts"
+import { blamed } from "#harness/counterexample/blame.ts"
+import { counterexampleOf } from "#harness/counterexample/record.ts"
+import { conditionFacts, coverageFacts, runFacts, speed } from "#harness/search/report/facts.ts"
+import { sweepFacts } from "#harness/report/sweep-totals.ts"
+import { campaignFinding, type Counterexample } from "#harness/counterexample/finding.ts"
+import { saveInconclusive } from "#harness/search/report/inconclusive.ts"
+import type { Campaign } from "#harness/search/results.ts"
+import type { RecordedDefects, Searcher } from "#harness/search/guided/task.ts"
+import { realCaveat, realFacts, realRunsOf, whyNotReal } from "#harness/search/report/real-runs.ts"
+import { usersIn } from "#harness/search/guided/plan.ts"
+import { searchedIn, searchFacts, withFailedPremise } from "#harness/search/report/guided.ts"
+import { chartClaims } from "#harness/report/chart-claims.ts"
+import { type Judging, judging } from "#harness/options/checks.ts"
+import type { ModeContext } from "#harness/options/mode.ts"
+import { runInputOf } from "#harness/saved/stored.ts"
+import { blameUser } from "#harness/options/user-properties.ts"
+import { coveredCharts } from "#harness/report/pages/campaign-page.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { claimsOf, idsOf } from "#harness/report/claims.ts"
+import { knownDefectsIn } from "#harness/report/known-defects.ts"
+import { type Claim, findingOf, listed, type Report } from "#harness/report/report.ts"
+import type { Options } from "#harness/run.ts"
+import { bugs, partsOf } from "#harness/bugs/catalogue.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
+import { claimsBeside } from "#harness/report/own-failures.ts"
+import { releaseText } from "#harness/options/kubernetes-flag.ts"
+import { defaultRelease } from "#model/kinds/releases.ts"
+
+export interface ReportOptions {
+  /** The time limit for shrinking, shared by all failures. */
+  readonly shrinkSeconds: number
+  readonly choice?: Choice
+  /** A first row for the summary. */
+  readonly note?: Fact | undefined
+  /** Set if a workload ran on the reduced cluster. */
+  readonly reductions?: object | undefined
+  /** The checks for rerunning a failure; default: the selected properties and charts. */
+  readonly rerun?: Options
+  /** Present if the campaign had a search. */
+  readonly searcher?: Searcher | undefined
+  readonly recorded?: RecordedDefects | undefined
+}
+
+const workerFailure = findingOf({
+  kind: "crash",
+  id: "plimsoll.worker-failed",
+  says: "every worker process ends without an error",
+  invariants: [],
+  objects: [],
+  expected: "exit code 0",
+  found: "another exit code",
+  message: "a worker process failed; its error is on standard error"
+})
+
+/** Each failure gets an equal share of what is left of the time. */
+const counterexamplesOf = async (
+  campaign: Campaign,
+  checks: Options,
+  { searcher, shrinkSeconds }: ReportOptions,
+  context: ModeContext
+): Promise<ReadonlyArray<Counterexample>> => {
+  const { failures } = campaign.summary
+  const end_ms = performance.now() + shrinkSeconds * 1000
+  const shrunk = searcher?.counterexampleOf ?? counterexampleOf
+  const counterexamples: Array<Counterexample> = []
+  for (const [index, failed] of failures.entries()) {
+    const share_ms = Math.max(0, end_ms - performance.now()) / (failures.length - index)
+    const input = runInputOf(failed.input ?? null, `the result of ${nameOf(failed)}`)
+    counterexamples.push(await shrunk({ ...failed, input }, campaign, checks, share_ms, context))
+  }
+  return counterexamples
+}
+
+const propertyClaims = ({ cases, summary }: Campaign, { options, selection }: Judging): ReadonlyArray<Claim> => {
+  return claimsOf(options.properties, cases ?? {}, idsOf(selection.own)).map((claim) => {
+    if (claim.kind !== "sometimes") return cases === undefined ? { ...claim, premises: undefined } : claim
+    const premises = summary.sometimes.get(claim.id) ?? 0
+    if (!summary.missed.includes(claim.id)) return { ...claim, premises }
+    return { ...claim, premises, isRequested: true, reason: `${plural(summary.runs, "run")} should have reached it` }
+  })
+}
+
+export const undecidedOf = (summary: Summary): ReadonlyArray<string> => {
+  const { isAborted, lines, runs, searchRuns, undecided, unfinished } = summary
+  const reasons: Array<string> = []
+  if (runs + searchRuns === 0 || lines === 0) reasons.push("no generated run finished")
+  if (undecided.runs > 0) {
+    const examples = undecided.first.map((example) => `\n  ${example}`).join("")
+    reasons.push(`${plural(undecided.runs, "run")} could not be checked completely${examples}`)
+  }
+  if (isAborted && unfinished.length === 0) reasons.push("the campaign was stopped")
+  return [...reasons, ...unfinished]
+}
+
+const jsonOf = (summary: Summary, coverage: Coverage): object => {
+  const { failures: _failures, undecided, ...figures } = summary
+  const { reachable, reached, transitions } = coverage
+  return {
+    ...figures,
+    undecidedRuns: undecided.runs,
+    work: {
+      ...Object.fromEntries([...componentNames, situations, variedSituations].map((part) => [part, 0])),
+      ...summary.work
+    },
+    times: speed(summary),
+    sometimes: Object.fromEntries(summary.sometimes),
+    coverage: { reached, reachable, transitions, unreached: coverage.unreached(), untaken: coverage.untaken() }
+  }
+}
+
+/** Throws BadInput. */
+const plantedParts = ({ bug }: Campaign): Options["parts"] => {
+  const parts = bug === undefined ? undefined : partsOf(bug)
+  if (bug === undefined || parts !== undefined) return parts
+  throw new BadInput({ message: `the results need the planted bug ${bug}, which this version lacks` })
+}
+
+const foreignCoverage = [
+  "Coverage",
+  "not shown: another version of the simulator counted it, on its own statecharts"
+] as const
+
+const savedFacts = (saved: ReturnType<typeof saveInconclusive>): Report["facts"] =>
+  listed(
+    "Saved inputs",
+    saved.flatMap(({ name, replay }) => (replay === undefined ? [] : `${name}: ${replay}`))
+  )
+
+const hasSearch = ({ searches = [], sweep }: Campaign): boolean => searches.length > 0 || sweep !== undefined
+
+/** Shrinks each distinct failure, and writes its files. Throws BadInput. */
+export const campaignReport = async (
+  campaign: Campaign,
+  settings: ReportOptions,
+  context: ModeContext
+): Promise<Report> => {
+  const { cases = {}, isOfOtherSimulator = false, searches = [], summary, sweep } = campaign
+  const { choice = {}, note, recorded, reductions } = settings
+  const [bug, parts] = [bugs.find(({ id }) => id === campaign.bug), plantedParts(campaign)]
+  const checks = judging(parts, choice)
+  const { coverage, options, selection } = checks
+  for (const counts of campaign.coverage) coverage.add(counts)
+  // Reruns of failures must not count as coverage, so they get checks of their own.
+  const rerun = settings.rerun ?? judging(parts, choice).options
+  const counterexamples = await counterexamplesOf(campaign, rerun, settings, context)
+  const findings = counterexamples.map((found) => campaignFinding(found, context.isVerbose))
+  blameUser(
+    summary.failures.map(({ broken }, index) => ({ ...broken, seed: summary.seed, replay: findings[index]!.replay })),
+    choice
+  )
+  const { counted, ownFailures, undecided } = blamed(counterexamples, findings, bug === undefined ? selection.own : [])
+  const searched = searchedIn(searches).filter(({ id }) => recorded?.refuted.includes(id) !== true)
+  const claims = propertyClaims(campaign, checks).map((claim) => withFailedPremise(claim, searched))
+  const hasCoverage = !hasSearch(campaign) || !selection.isNarrowed || context.isVerbose
+  const { examples, faults, lines, operations, runs, seed, variations, wall_ms } = summary
+  const knownDefects = knownDefectsIn(cases)
+  const inconclusive = saveInconclusive(campaign, context.out)
+  const charts = isOfOtherSimulator ? undefined : coveredCharts(coverage)
+  const conditions = campaign.targets && conditionCoverage(campaign.targets, options.properties)
+  const real = realRunsOf(searches)
+  const isSpared = summary.runs + summary.searchRuns === 0 && (recorded?.refuted.length ?? 0) > 0
+  const report: Report = {
+    claims: claimsBeside(ownFailures, [...claims, ...chartClaims(coverage, selection.ids)]),
+    only: choice.only,
+    unselected: selection.all.filter(({ id }) => !selection.ids.has(id)),
+    findings: campaign.hasWorkerFailed === true ? [...counted, workerFailure] : counted,
+    ownFailures,
+    knownDefects,
+    undecided: [...(isSpared ? [] : undecidedOf(summary)), ...undecided, ...whyNotReal(real, counted)],
+    facts: [
+      ...listed("Planted bug", bug === undefined ? [] : [`${bug.id} (${bug.source})`, bug.mechanism]),
+      ...(note === undefined ? [] : [note]),
+      ...searchFacts(searched, campaign, context.isVerbose),
+      ...sweepFacts(sweep),
+      ...realFacts(real),
+      ...(isSpared ? [] : runFacts(summary, context.isVerbose)),
+      ["Kubernetes", releaseText(campaign.kubernetes ?? defaultRelease)],
+      ...savedFacts(inconclusive),
+      ...(isOfOtherSimulator
+        ? [foreignCoverage]
+        : coverageFacts(coverage, context.isVerbose).filter(() => hasCoverage)),
+      ...conditionFacts(conditions, context.isVerbose)
+    ],
+    statistics: { runs: runs + examples + variations, events: lines, wall_ms, faults, operations, charts },
+    sentences: { held: selection.isNarrowed ? "no selected property was violated" : undefined },
+    caveat: recorded === undefined || usersIn(selection).length === 0 ? undefined : realCaveat(real),
+    seed,
+    json: () => ({
+      ...jsonOf(summary, coverage),
+      inconclusive,
+      cases,
+      conditions,
+      search: searched.length === 0 ? undefined : searched,
+      sweep,
+      onKubernetes: real,
+      reducedCluster: reductions
+    })
+  }
+  return recorded?.addTo(report, context) ?? report
+}

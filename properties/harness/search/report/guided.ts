@@ -1,0 +1,142 @@
+/** Says how much the search has tried for each property. */
+import type { Campaign } from "#harness/search/results.ts"
+import type { PropertyTotals, SearchTotals } from "#harness/search/results/search-totals.ts"
+import { nameOf } from "#harness/search/tally.ts"
+import { count, plural, sumOf } from "#harness/counts.ts"
+import { assumptionFlags } from "#harness/options/assumptions.ts"
+import { commandText } from "#harness/report/command-text.ts"
+import { type Claim, listed, optionalRow } from "#harness/report/report.ts"
+import { limited } from "#harness/report/summary.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
+
+/** The search makes progress if one of this many last runs, or one in the second half of all runs, has. */
+const patience = 400 // ASSUMED: half a minute of scenarios.
+const continuedMinutes = 10
+const properties_max = 50
+
+export const isProgressing = (runsSinceGain: number, runs: number): boolean =>
+  runsSinceGain < Math.max(patience, runs / 2)
+
+/** The totals of all workers for one property. */
+export interface Searched {
+  readonly id: string
+  readonly runsWithPremise: number
+  /** Absent for a built-in property and for a hand-written monitor, whose reads are not observed. */
+  readonly distinctCases: number | undefined
+  readonly isProgressing: boolean
+  /** True if a run in the second half of the search made progress. */
+  readonly hasLateProgress: boolean
+  /** The only value of each field that the property read and that never varied. */
+  readonly constantFields: Readonly<Record<string, string>>
+  readonly nearestMiss: PropertyTotals["nearestMiss"]
+  /** The CPU time that the worker had used when it found the counterexample. */
+  readonly decided_ms: number | undefined
+}
+
+const constantsIn = (all: ReadonlyArray<PropertyTotals>): Searched["constantFields"] => {
+  const values = new Map<string, string | null>()
+  for (const [field, value] of all.flatMap(({ constants }) => Object.entries(constants))) {
+    values.set(field, values.has(field) && values.get(field) !== value ? null : value)
+  }
+  return Object.fromEntries([...values].flatMap(([field, value]) => (value === null ? [] : [[field, value]])))
+}
+
+export const searchedIn = (searches: ReadonlyArray<SearchTotals>): ReadonlyArray<Searched> =>
+  [...new Set(searches.flatMap(({ properties }) => Object.keys(properties)))].map((id) => {
+    const workers = searches.filter(({ properties }) => Object.hasOwn(properties, id))
+    const all = workers.map(({ properties }) => properties[id]!)
+    const isObserved = all.every(({ cases }) => cases !== undefined)
+    const [decided_ms] = all.flatMap((totals) => totals.decided_ms ?? []).toSorted((a, b) => a - b)
+    return {
+      id,
+      runsWithPremise: sumOf(all, ({ runsWithPremise }) => runsWithPremise),
+      distinctCases: isObserved ? new Set(all.flatMap(({ cases = [] }) => cases)).size : undefined,
+      isProgressing: workers.some(({ properties, runs }) => isProgressing(properties[id]!.runsSinceGain, runs)),
+      hasLateProgress: workers.some(({ properties, runs }) => properties[id]!.runsSinceGain < runs / 2),
+      constantFields: constantsIn(all),
+      nearestMiss: all.flatMap(({ nearestMiss }) => nearestMiss ?? []).toSorted((a, b) => b.reads - a.reads)[0],
+      decided_ms
+    }
+  })
+
+/** Names the part of the premise that failed, for a property whose premise was never true. */
+export const withFailedPremise = (claim: Claim, searched: ReadonlyArray<Searched>): Claim => {
+  const own = searched.find(({ id }) => id === claim.id)
+  if (own?.distinctCases === undefined || claim.premises !== 0 || claim.reason !== undefined) return claim
+  const { constantFields, nearestMiss } = own
+  if (nearestMiss === undefined) return { ...claim, reason: 'no run had an object or an event that its "each" names' }
+  const { field } = nearestMiss
+  if (field === "") return claim
+  const isAlways = Object.hasOwn(constantFields, field)
+  const found = isAlways ? `which was always ${constantFields[field]}` : "which never had the required value"
+  return { ...claim, reason: `its premise was never true; it got as far as ${field}, ${found}` }
+}
+
+const progressText = (searched: Searched): string => {
+  if (searched.hasLateProgress) return "the search was still finding new cases"
+  return searched.isProgressing
+    ? "the search was too short to tell whether there are more"
+    : "the search had stopped finding new cases"
+}
+
+const triedText = (searched: Searched): string => {
+  const { distinctCases, runsWithPremise } = searched
+  const cases = distinctCases === undefined ? "" : ` with ${plural(distinctCases, "distinct case")}`
+  return `${plural(runsWithPremise, "run")} met its premise${cases}; ${progressText(searched)}`
+}
+
+const linesOf = (searched: Searched, { summary }: Campaign): string => {
+  const { constantFields, decided_ms, id } = searched
+  const failed = summary.failures.find(({ broken }) => broken.id === id)
+  if (failed !== undefined) {
+    const time = decided_ms === undefined ? "" : `, after ${(decided_ms / 1_000).toFixed(1)} CPU seconds of its worker`
+    return `  ${id}: violated in ${nameOf(failed)}${time}`
+  }
+  if (decided_ms !== undefined) return `  ${id}: reached`
+  const constants = Object.entries(constantFields).map(([field, value]) => `\n    never varied: ${field} was ${value}`)
+  return `  ${id}: ${triedText(searched)}${constants.join("")}`
+}
+
+/** The command that goes on with other runs, if a property that stands was still getting new cases. */
+const continuation = (searched: ReadonlyArray<Searched>, campaign: Campaign): string | undefined => {
+  const { about, kubernetes, summary } = campaign
+  const { assumed, ...selected } = campaign.selected ?? {}
+  const violated = new Set(summary.failures.map(({ broken }) => broken.id))
+  const open = searched.filter((one) => one.isProgressing && one.decided_ms === undefined && !violated.has(one.id))
+  if (open.length === 0) return undefined
+  const isNamedByFlag = open.length === searched.length && (selected.only ?? []).length > 0
+  const only = isNamedByFlag ? selected.only : open.map(({ id }) => id)
+  const onKubernetes = campaign.searches?.some(({ real }) => real !== undefined) || undefined
+  const flags = {
+    ...selected,
+    ...assumptionFlags(assumed),
+    only,
+    about,
+    kubernetes,
+    onKubernetes,
+    seed: summary.seed + 1,
+    minutes: continuedMinutes
+  }
+  return commandText(["check"], flags)
+}
+
+export const searchFacts = (
+  searched: ReadonlyArray<Searched>,
+  campaign: Campaign,
+  isVerbose: boolean
+): ReadonlyArray<Fact> => {
+  const { searches = [] } = campaign
+  if (searched.length === 0) return []
+  const unfinished = sumOf(searches, ({ unfinishedRuns }) => unfinishedRuns)
+  const cut = unfinished === 0 ? "" : `; ${count(unfinished)} had too many events, and were checked only in part`
+  const runs = plural(
+    sumOf(searches, (totals) => totals.runs),
+    "run"
+  )
+  const heading = `${runs} for ${plural(searched.length, "property", "properties")}${cut}`
+  const lines = searched.map((one) => linesOf(one, campaign))
+  return [
+    ...listed("Search", [heading, ...limited(lines, properties_max, isVerbose)]),
+    ...optionalRow("Continue", continuation(searched, campaign))
+  ]
+}

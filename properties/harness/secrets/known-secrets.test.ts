@@ -1,0 +1,48 @@
+/** Copies of a Secret's values are masked, and ordinary text is not. */
+import { expect, it } from "vitest"
+import { KnownSecrets } from "#harness/secrets/known-secrets.ts"
+
+const password = 'canary"4711'
+const known = new KnownSecrets()
+const stringData = {
+  user: "admin",
+  host: "orders-db",
+  type: "broker",
+  tls: "true",
+  key: "first-line-of-the-key\nsecond-line-of-the-key"
+}
+known.add({ kind: "Secret", metadata: {}, data: { password: btoa(password) }, stringData })
+known.addNamesOf({ kind: "Service", metadata: { name: "orders-db" } })
+known.addNamesOf({ apiVersion: "broker.io/v1", kind: "Queue", metadata: { name: "a" } })
+
+it.each([
+  [`db://admin:${password}@orders-db`, "db://(hidden):(hidden)@orders-db"],
+  [btoa(password), "(hidden)"],
+  [JSON.stringify(password), '"(hidden)"'],
+  [`[${Buffer.from(password).join(" ")}]`, "[(hidden)]"],
+  ["second-line-of-the-key", "(hidden)"],
+  ["is first-line-o…", "is (hidden)…"],
+  ["queues.admin.com runs broker:3", "queues.admin.com runs broker:3"],
+  ["the administrator of admin-0 is true to the first", "the administrator of admin-0 is true to the first"]
+])("masks %s", (text, masked) => {
+  expect(known.mask(text)).toBe(masked)
+})
+
+it("masks an ordinary word only in the text of a user's program", () => {
+  expect(known.maskAll({ role: "admin", log: ["as admin"], env: [{ value: password }] })).toEqual({
+    role: "admin",
+    log: ["as (hidden)"],
+    env: [{ value: "(hidden)" }]
+  })
+})
+
+it.each([
+  ["Go's JSON", String.raw`"db://a:pass-1\u0026b=\"it's\""`],
+  ["Go's JSON inside JSON", String.raw`"db://a:pass-1\\u0026b=\\\"it's\\\""`],
+  ["the single quotes of YAML", `'db://a:pass-1&b="it''s"'`],
+  ["the single quotes of a shell", String.raw`'db://a:pass-1&b="it'\''s"'`]
+])("masks a value in %s", (_, quoted) => {
+  const secrets = new KnownSecrets()
+  secrets.addValue(`db://a:pass-1&b="it's"`)
+  expect(secrets.mask(quoted)).not.toContain("pass-1")
+})

@@ -1,0 +1,161 @@
+/**
+ * Masks the values of Secrets where they have been copied: in a controller's log, in the message of a user's property,
+ * in another object. It knows the Secrets that this command has seen.
+ */
+import type { Line } from "#model/events.ts"
+import { hidden } from "#properties/framework/expectations/secrets.ts"
+import { isAnnotation, isBase64Field, mapChildren, replaceSecretValues } from "#harness/secrets/values.ts"
+
+/** A shorter value would match ordinary text too often. */
+const length_min = 4
+/** Programs cut lines that are longer than this. */
+const cutLine_min = 200
+
+/** True of a value that does not occur by chance, unlike "admin" or "5432". */
+const isDistinctive = (value: string): boolean => value.length >= 8 && !/^[A-Z]?[a-z]{1,14}$/.test(value)
+
+const inJson = (text: string): string => JSON.stringify(text).slice(1, -1)
+
+/** Go's encoding/json also escapes the characters of HTML. */
+const inGoJson = (text: string): string =>
+  inJson(text).replace(/[<>&]/g, (character) => `\\u00${character.charCodeAt(0).toString(16)}`)
+
+/** An annotation with a manifest is JSON inside a string, which kubectl may print as JSON again. */
+const quotedFormsOf = (text: string): ReadonlyArray<string> => [
+  ...[text, inJson(text), inGoJson(text)].flatMap((form) => [inJson(form), inGoJson(form)]),
+  // Inside single quotes, in YAML and in a shell.
+  text.replaceAll("'", "''"),
+  text.replaceAll("'", "'\\''")
+]
+
+/** The ways in which programs print a value: as text, in base64, in quotes, line by line, as Go's bytes. */
+const formsOf = (bytes: Buffer): ReadonlyArray<string> => {
+  const text = bytes.toString().trim()
+  return [
+    text,
+    bytes.toString("base64"),
+    ...quotedFormsOf(text),
+    ...text.split(/\r?\n/).filter((line) => line.length >= 16),
+    ...(bytes.length >= length_min && bytes.length <= 4_096 ? [bytes.join(" ")] : [])
+  ]
+}
+
+/** The number of characters at `start` that are the value, or its beginning in a text that was cut. */
+const matchLength = (text: string, start: number, value: string, isProse: boolean): number => {
+  let length = length_min
+  while (length < value.length && text[start + length] === value[length]) length++
+  const next = text[start + length]
+  if (length < value.length) {
+    const isCut = next === "…" || ((next ?? "\n") === "\n" && start + length >= cutLine_min)
+    return isCut && isDistinctive(value) ? length : 0
+  }
+  // A dot between two words belongs to a name, such as that of an API group.
+  const before = text.slice(Math.max(0, start - 2), start)
+  const isWord =
+    !/(?:[\w-]|\w\.)$/.test(before) && !/^(?:[\w-]|\.\w)/.test(text.slice(start + length, start + length + 2))
+  return isDistinctive(value) || (isProse && isWord) ? length : 0
+}
+
+/** Fields with text that a user's program wrote. */
+const proseFields: ReadonlySet<string> = new Set(["message", "found", "expected", "text", "log", "details", "cause"])
+/** Fields that programs match or open. */
+const identifierFields: ReadonlySet<string> = new Set([
+  "id",
+  "property",
+  "type",
+  "chart",
+  "file",
+  "trace",
+  "page",
+  "scenario",
+  "script",
+  "replay"
+])
+
+/** Returns what takes the place of a copy of a value. */
+type Cover = (copy: string) => string
+
+export class KnownSecrets {
+  readonly #byPrefix = new Map<string, Set<string>>()
+  /** A value that is also the name of an object, a key or an API group is public, and messages need the name. */
+  readonly #names = new Set<unknown>()
+
+  get isEmpty(): boolean {
+    return this.#byPrefix.size === 0
+  }
+
+  clear(): void {
+    this.#byPrefix.clear()
+    this.#names.clear()
+  }
+
+  /** Notes the values of the Secrets at any depth. */
+  add(data: unknown): void {
+    replaceSecretValues(data, (value, pointer) => {
+      if (isAnnotation(pointer)) return value
+      this.#names.add(pointer.split("/").at(-1))
+      this.addValue(String(value), isBase64Field(pointer) ? "base64" : "utf8")
+      return value
+    })
+  }
+
+  addValue(text: string, encoding: "base64" | "utf8" = "utf8"): void {
+    for (const form of [text, ...formsOf(Buffer.from(text, encoding))]) {
+      if (form.length < length_min || /^(?:true|false|null)$/i.test(form)) continue
+      const prefix = form.slice(0, length_min)
+      this.#byPrefix.set(prefix, (this.#byPrefix.get(prefix) ?? new Set<string>()).add(form))
+    }
+  }
+
+  addNamesOf(object: unknown): void {
+    const { apiVersion, kind, metadata } = Object(object)
+    this.#names.add(kind).add(metadata?.name).add(metadata?.namespace)
+    // An operator's group is named after its product, and so is the user or the type in many of its Secrets.
+    for (const part of String(apiVersion).split(/[./]/)) this.#names.add(part)
+  }
+
+  /** Cheap enough for every event. */
+  onEvent({ event }: Line): void {
+    if (!("resource" in event) || !("object" in event)) return
+    const resource: string = event.resource
+    if (resource === "secrets") this.add(event)
+    if (resource !== "pods" && resource !== "events") this.addNamesOf(event.object)
+  }
+
+  /** Outside prose, only distinctive values are masked. */
+  mask(text: string, isProse = true, cover: Cover = () => hidden): string {
+    if (this.isEmpty) return text
+    let masked = ""
+    let end = 0
+    for (let start = 0; start + length_min <= text.length; start++) {
+      for (const value of this.#byPrefix.get(text.slice(start, start + length_min)) ?? []) {
+        const length = this.#names.has(value) ? 0 : matchLength(text, start, value, isProse)
+        if (length === 0) continue
+        if (start >= end) masked += text.slice(end, start) + cover(text.slice(start, start + length))
+        end = Math.max(end, start + length)
+      }
+    }
+    return masked + text.slice(end)
+  }
+
+  /** Masks every string at any depth. */
+  maskAll<T>(data: T, cover?: Cover): T {
+    if (this.isEmpty) return data
+    // A trace repeats a few strings very often.
+    const done = new Map<string, string>()
+    const visit = (value: unknown, isProse: boolean): unknown => {
+      if (typeof value !== "string") {
+        return mapChildren(value, (child, key) =>
+          identifierFields.has(key) && typeof child === "string" ? child : visit(child, isProse || proseFields.has(key))
+        )
+      }
+      if (isProse) return this.mask(value, true, cover)
+      if (!done.has(value)) done.set(value, this.mask(value, false, cover))
+      return done.get(value)
+    }
+    return visit(data, false) as T
+  }
+}
+
+/** One for the process, because its terminal and its reports must mask what any of its runs has seen. */
+export const knownSecrets: KnownSecrets = new KnownSecrets()

@@ -1,0 +1,102 @@
+/** Properties of the Deployment controller. Its rules are in model/controllers/deployment/. */
+import { hasDeletionTimestamp } from "#model/api-server/life.ts"
+import { controllerOf } from "#model/controller.ts"
+import { lacksNewSet, unscaled } from "#model/controllers/deployment/decision.ts"
+import { unblocked } from "#model/controllers/deployment/set-rules.ts"
+import { revisionOf } from "#model/controllers/deployment/sets.ts"
+import { isOnlyScaled, rolloutSizes } from "#model/controllers/deployment/sizes.ts"
+import { bounds } from "#properties/kubernetes/controllers/deployment/bounds.ts"
+import { viewIn } from "#model/controllers/deployment/view.ts"
+import { deploymentController } from "#properties/kubernetes/controllers/deployment/component.ts"
+import { eventually, type Property, sharing, sometimes, type Traits } from "#properties/framework/property.ts"
+import { allowed, prompt, settled } from "#properties/framework/specification/checks.ts"
+
+const traits: Traits = { releasedBy: ["deployments/status"] }
+
+export const properties: ReadonlyArray<Property> = sharing(traits, [
+  ...bounds,
+  allowed(deploymentController, {
+    id: "deployment.writes-match-cache",
+    aliases: [
+      "deployment.replica-set-has-owner",
+      "deployment.recreate-waits-for-old-pods",
+      "deployment.proportional-scaling",
+      "deployment.revision-increases"
+    ],
+    says: "a Deployment's ReplicaSets are created, claimed, annotated, scaled and deleted as its strategy prescribes",
+    invariants: [82, 83],
+    conditions: {
+      "set.created": "all",
+      "set.adopted": "all",
+      "set.released": "all",
+      "set.annotated": "all",
+      "set.scaled": "all",
+      "set.deleted": "all"
+    }
+  }),
+  allowed(deploymentController, {
+    id: "deployment.status-matches-recent-replica-sets",
+    aliases: ["deployment.conditions-match-counts"],
+    says: "the counts, conditions and revision that a Deployment reports follow from its ReplicaSets",
+    conditions: { "status.written": "all" }
+  }),
+  prompt(deploymentController, {
+    id: "deployment.progress-reported",
+    aliases: ["deployment.generation-observed", "cluster.spec-observed-promptly"],
+    says: "a Deployment takes each step of its rollout, and reports it or its missed progress deadline, within seconds",
+    work: {
+      adoption: "set.adopted",
+      release: "set.released",
+      annotation: "set.annotated",
+      creation: "set.created",
+      scaling: "set.scaled",
+      cleanup: "set.deleted",
+      pause: "status.written",
+      revision: "status.written",
+      status: "status.written",
+      timeout: "status.written"
+    }
+  }),
+  settled(deploymentController, {
+    id: "deployment.converges",
+    says: "at quiescence a Deployment's ReplicaSets have their planned sizes, and its status is correct"
+  }),
+  // The rules owe no step of the rollout in the state scaling, so that state must end.
+  eventually({
+    id: "deployment.rollout-advances",
+    says: "at quiescence a Deployment has taken every step of its rollout that maxSurge and maxUnavailable allow",
+    each: "deployments",
+    needs: ["replicasets", "pods"],
+    while: (deployment) => !hasDeletionTimestamp(deployment) && deployment.spec.paused !== true,
+    check: (deployment, { now }) => {
+      const view = viewIn(now, deployment)
+      if (isOnlyScaled(deployment, view.sets) && lacksNewSet(view)) return "has no ReplicaSet for its template"
+      const step = unscaled(view, unblocked(view, rolloutSizes(deployment, view.sets)))
+      return step && `has stopped its rollout: ${step}`
+    }
+  })
+])
+
+export const situations: ReadonlyArray<Property> = [
+  sometimes({
+    id: "deployment.rolled-out",
+    says: "a RollingUpdate Deployment creates a ReplicaSet with a revision above 1",
+    each: "replicasets.created",
+    while: (set, { now }) =>
+      revisionOf(set) > 1 && now.deployments.get(controllerOf(set)?.uid ?? "")?.spec.strategy.type === "RollingUpdate"
+  }),
+  sometimes({
+    id: "deployment.recreate-waited",
+    says: "a Recreate Deployment reports terminating pods and no other replicas",
+    each: "deployments.updated",
+    while: ({ spec, status: { replicas, terminatingReplicas = 0 } }) =>
+      spec.strategy?.type === "Recreate" && terminatingReplicas > 0 && replicas === undefined
+  }),
+  sometimes({
+    id: "deployment.old-replica-set-scaled-down",
+    says: "a Deployment's ReplicaSet is scaled down to a size above 0",
+    each: "replicasets.updated",
+    while: (set, { previous }) =>
+      controllerOf(set)?.kind === "Deployment" && set.spec.replicas > 0 && set.spec.replicas < previous.spec.replicas
+  })
+]
