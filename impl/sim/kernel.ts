@@ -168,6 +168,14 @@ export class Kernel {
     this.#later.rebuild(keep)
   }
 
+  /** Drops every timer and queued task, and with them the fibers that wait. */
+  discardWork(): void {
+    this.#rebuild(() => false)
+    this.#tasks.fill(undefined)
+    this.#owners.fill(undefined)
+    this.#count = 0
+  }
+
   /** Puts a task at the end of the run queue. */
   enqueue(task: Work, owner: Owner, cause: number = this.cause): void {
     if (this.#count === this.#tasks.length) this.#grow()

@@ -5,6 +5,8 @@ const queue = "kubernetes pkg/scheduler/backend/queue, v1.36"
 const lifecycle = "kubernetes pkg/controller/nodelifecycle/node_lifecycle_controller.go, v1.36"
 const eviction = "kubernetes pkg/controller/tainteviction/taint_eviction.go, v1.36"
 
+export const feasiblePodIsRetried = 68
+
 export const scheduler = {
   64: safety("a pod is assumed at most once at a time, and every assumed pod is confirmed or forgotten",
     "kubernetes pkg/scheduler/backend/cache/interface.go, v1.36", "the process ends and loses its cache"),
@@ -16,8 +18,9 @@ export const scheduler = {
   67: safety("only lower-priority pods are preempted, and only where that frees enough capacity for the preemptor",
     "kubernetes pkg/scheduler/framework/preemption, v1.36", "PodDisruptionBudgets are respected only where possible",
     "the preemptor is scheduled elsewhere"),
-  68: liveness("a pending pod that becomes feasible is retried after its backoff, at the latest when unschedulable "
-    + "pods are flushed", `${queue}/scheduling_queue.go`, "it is gated", "higher-priority pods keep arriving"),
+  [feasiblePodIsRetried]: liveness("a pending pod that becomes feasible is retried after its backoff, at the latest "
+    + "when unschedulable pods are flushed",
+    `${queue}/scheduling_queue.go`, "it is gated", "higher-priority pods keep arriving"),
   69: safety("a pod is in one sub-queue at a time, or in flight", `${queue}/scheduling_queue.go`),
   70: safety("events that occur while a pod is in flight are recorded for it", `${queue}/active_queue.go`)
 } as const

@@ -5,20 +5,17 @@
  */
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import type { History } from "#properties/framework/history.ts"
-import type { Stored } from "#properties/framework/history/store.ts"
 import { firstObstacle } from "#properties/framework/obstacles/coverage.ts"
 import { toCreation, toWrite } from "#properties/framework/obstacles/creation.ts"
 import type { Obstacle } from "#properties/framework/obstacles/obstacle.ts"
 import { toRemoval, toStart } from "#properties/framework/obstacles/pods.ts"
-import { toScheduling } from "#properties/framework/obstacles/scheduling.ts"
-import type { Change } from "#properties/framework/specification/component.ts"
 import type { Failure } from "#properties/framework/specification/failure.ts"
 
 /**
  * By the step that they prevent. The subject is a workload for the creation of its pods, any object for another write
- * of its controller, and otherwise a pod.
+ * of its controller, and otherwise a pod. The obstacles to scheduling stand beside their only property.
  */
-const byStep = { creation: toCreation, write: toWrite, scheduling: toScheduling, start: toStart, removal: toRemoval }
+const byStep = { creation: toCreation, write: toWrite, start: toStart, removal: toRemoval }
 
 export type Step = keyof typeof byStep
 export const obstacles: Readonly<Record<Step, ReadonlyArray<Obstacle<never>>>> = byStep
@@ -26,10 +23,8 @@ export const obstacles: Readonly<Record<Step, ReadonlyArray<Obstacle<never>>>> =
 export const obstacleTo = (
   step: Step,
   subject: Pick<ApiObject, "metadata">,
-  history: History,
-  now: Stored = history.now,
-  changes?: ReadonlyArray<Change>
-): Obstacle<never> | undefined => firstObstacle(obstacles[step], subject as never, { history, now, changes })
+  history: History
+): Obstacle<never> | undefined => firstObstacle(obstacles[step], subject as never, { history, now: history.now })
 
 /** The obstacle that may have caused the failure. A quota, for example, does not explain an invalid object. */
 export const obstacleBehind = (

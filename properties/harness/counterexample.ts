@@ -1,8 +1,13 @@
-/** Turns a violation of a user's property into a small scenario, and makes sure that the simulator is not to blame. */
+/**
+ * Shrinks a violation. That of a user's property also becomes a scenario and a script, and is checked for a failure of
+ * the simulator itself.
+ */
 import type { Line } from "#model/events.ts"
 import { counterexampleOf as plainCounterexampleOf, type Shrink, shrinkInput } from "#harness/counterexample/record.ts"
 import type { Counterexample } from "#harness/counterexample/finding.ts"
-import type { Searcher } from "#harness/search/guided/task.ts"
+import type { ModeContext } from "#harness/options/mode.ts"
+import type { Campaign } from "#harness/search/results.ts"
+import type { Failed } from "#harness/search/tally.ts"
 import { isBuiltIn } from "#harness/checks/built-in.ts"
 import { disturbancesIn, excludingLines } from "#harness/checks/users/assumptions.ts"
 import { plural } from "#harness/counts.ts"
@@ -93,7 +98,16 @@ const withScenario = (found: Counterexample, file: string, command = "run FILE")
   return { ...found, scenarioFile, cluster: clusterText(scenario), steps: stepTexts(manifests ?? [], lines) }
 }
 
-const usersCounterexampleOf: Searcher["counterexampleOf"] = async (failed, campaign, options, budget_ms, context) => {
+/** Shrinks a violation, and writes its files. */
+type CounterexampleOf = (
+  failed: Failed,
+  campaign: Campaign,
+  options: Options,
+  budget_ms: number,
+  context: ModeContext
+) => Promise<Counterexample>
+
+const usersCounterexampleOf: CounterexampleOf = async (failed, campaign, options, budget_ms, context) => {
   if (failed.input.topology.replaced !== undefined) {
     const real = await plainCounterexampleOf(failed, campaign, options, budget_ms, context, shrinkOnKubernetes)
     return real.scenario === undefined ? real : withScenario(real, real.paths.scenario, "run FILE --on-kubernetes")
@@ -106,9 +120,12 @@ const usersCounterexampleOf: Searcher["counterexampleOf"] = async (failed, campa
   return withScenario({ ...blamed, script }, found.paths.scenario)
 }
 
-export const counterexampleOf: Searcher["counterexampleOf"] = async (failed, campaign, options, budget_ms, context) => {
+export const counterexampleOf: CounterexampleOf = async (failed, campaign, options, budget_ms, context) => {
   const property = options.properties.find((one) => one.id === failed.broken.id && !isBuiltIn(one))
-  if (property === undefined) return plainCounterexampleOf(failed, campaign, options, budget_ms, context)
+  // No scenario can express a planted bug or a recorded workload, and such a campaign has no guided search.
+  const wasSearched = failed.scenario !== undefined || (campaign.searches ?? []).length > 0
+  if (property === undefined || !wasSearched)
+    return plainCounterexampleOf(failed, campaign, options, budget_ms, context)
   const found = await usersCounterexampleOf(failed, campaign, options, budget_ms, context)
   return { ...found, excluding: excludingLines(disturbancesIn(found.lines), property.assume) }
 }

@@ -13,6 +13,7 @@ import { digest, digestInAnotherProcess } from "#harness/run/digest.ts"
 import { recorded, reduce } from "#harness/shrink/counterexample.ts"
 import { always, eventually, leadsTo } from "#properties/framework/property.ts"
 import { verdictOf } from "#properties/testing/reports.ts"
+import { playAll } from "#harness/check.ts"
 
 const short = (index: number, seed = 3) => {
   const input = generateWholeRun(seed, index)
@@ -173,8 +174,8 @@ describe("a campaign", () => {
     expect(run(limited.input, { properties: [] }).counts).toEqual(limited.result().counts)
   })
   it("is reproducible, counts its runs, and reports what it did not reach", async () => {
-    const once = await campaign({ seed: 9, runs: 3, properties })
-    const again = await campaign({ seed: 9, runs: 3, properties })
+    const once = await playAll(campaign({ seed: 9, runs: 3, properties }))
+    const again = await playAll(campaign({ seed: 9, runs: 3, properties }))
     const { wall_ms: _, ...rest } = once
     expect(again).toMatchObject(rest)
     expect([verdictOf(once), once.runs, once.missed]).toEqual(["held", 3, []])
@@ -187,10 +188,10 @@ describe("a campaign", () => {
       const lines = createHash("sha256")
       const input = { ...short(createsPods), safety_ms: 5_000, core_ms: 0, healed_ms: 0 }
       const all = names.map((name) => ({ name, input, isHint: false }))
-      const summary = await campaign({ seed: 9, runs: 3, every: 9, properties: [],
+      const summary = await playAll(campaign({ seed: 9, runs: 3, every: 9, properties: [],
         generate: { operations: 3, faults: 2 },
         record: ({ actor, at_ms, event }) => lines.update(`${at_ms} ${actor} ${event.type}\n`),
-        examples: { all, options: { properties: [] } } })
+        examples: { all, options: { properties: [] } } }))
       return { lines: lines.digest("hex"), summary }
     }
     // Every ninth corpus entry and run: the third run is the nineteenth, which a variation follows.
@@ -204,8 +205,8 @@ describe("a campaign", () => {
   it("names the corpus entry that violated a property", async () => {
     const never = always("test.nothing-happens", "nothing happens", [], () => ({ event }) => event.type)
     const known = { name: "known", input: short(createsPods), isHint: false }
-    const { failures, runs } = await campaign({ seed: 9, runs: 2, properties: [never],
-      examples: { all: [known], options: { properties: [never] } } })
+    const { failures, runs } = await playAll(campaign({ seed: 9, runs: 2, properties: [never],
+      examples: { all: [known], options: { properties: [never] } } }))
     const expected = { runs: 2, failures: [{ run: 0, example: "known", count: 3 }] }
     expect({ runs, failures }).toMatchObject(expected)
   })
@@ -215,7 +216,7 @@ describe("a campaign", () => {
       event.type === "object.deleted" && event.resource === "pods" ? event.key : undefined)
     const ran: Array<number> = []
     const options = { seed: 5, runs: 8, generate: { operations: 25, faults: 2 } }
-    const summary = await campaign({ ...options, properties: [seldom], each: ({ run: n }) => ran.push(n) })
+    const summary = await playAll(campaign({ ...options, properties: [seldom], each: ({ run: n }) => ran.push(n) }))
     expect(ran).toEqual([0, 1, 2, 3, 4, 5, 6, 7])
     const [failure, ...others] = summary.failures
     expect([others, verdictOf(summary), failure!.broken.says]).toEqual([[], "safety", "no pod is ever deleted"])
@@ -229,7 +230,7 @@ describe("a campaign", () => {
     ["time", () => ({ wall_ms: 100, overtime_ms: 0 }), "the time limit was reached"],
     ["its patience", () => ({ runs: 1, signal: AbortSignal.timeout(300) }), "the campaign was stopped"]
   ])("that runs out of %s within a run is inconclusive", async (_, options, why) => {
-    const summary = await campaign({ seed: 9, inputs: [endless], properties: [], ...options() })
+    const summary = await playAll(campaign({ seed: 9, inputs: [endless], properties: [], ...options() }))
     expect([summary.runs, summary.unfinished, verdictOf(summary)])
       .toEqual([0, [`run 1 did not finish: ${why}`], "unknown"])
   })
@@ -239,13 +240,13 @@ describe("a campaign", () => {
       giveUp?.("it is too hard")
       return () => undefined
     })
-    const summary = await campaign({ seed: 9, runs: 1, properties: [property], inputs: [short(0)] })
+    const summary = await playAll(campaign({ seed: 9, runs: 1, properties: [property], inputs: [short(0)] }))
     expect({ undecided: summary.undecided, verdict: verdictOf(summary) }).toEqual({ verdict: "unknown",
       undecided: { runs: 1, first: ["test.known: it is too hard (run 1)"] } })
   })
 
   it("stops at once when it is aborted, and is inconclusive", async () => {
-    const stopped = await campaign({ seed: 9, runs: 3, properties, signal: AbortSignal.abort() })
+    const stopped = await playAll(campaign({ seed: 9, runs: 3, properties, signal: AbortSignal.abort() }))
     expect([verdictOf(stopped), stopped.runs, stopped.isAborted]).toEqual(["unknown", 0, true])
   })
 })

@@ -4,7 +4,7 @@
  *
  * Events are dropped after they have been checked. To get them, run the same input again with `record`.
  */
-import { Effect } from "effect"
+import { Effect, Exit, Scope } from "effect"
 import { build, type Cluster } from "#impl/cluster.ts"
 import { Livelock } from "#impl/sim/world.ts"
 import type { Property } from "#properties/framework/property.ts"
@@ -19,7 +19,6 @@ import { type Broken, textOf } from "#harness/checks/violation.ts"
 import { decodeRunInput, replacedIn, type RunInput } from "#harness/generate/run-input.ts"
 import type { Sliced } from "#harness/processes/slices.ts"
 import { BadInput } from "#harness/files/bad-input.ts"
-import { relayMakers } from "#harness/run/agent-relays.ts"
 import { Checker } from "#harness/run/checker.ts"
 import type { ExternalClients } from "#harness/run/external-clients.ts"
 import type { Options, RunResult } from "#harness/run/options.ts"
@@ -28,10 +27,20 @@ import type { Driver } from "#harness/run/script/driver.ts"
 import type { KubectlPlayer } from "#harness/run/script/kubectl.ts"
 import { Steering } from "#harness/run/script/steering.ts"
 import { Workload } from "#harness/run/workload.ts"
+import type { NodeAgent } from "#model/events/replaceable.ts"
+import type { MakeRelay } from "#harness/run/agent-relay.ts"
+import { makeKubeletRelay } from "#harness/run/kubelet-relay.ts"
+import { makeProxyRelay } from "#harness/run/proxy-relay.ts"
 
 export type { Broken } from "#harness/checks/violation.ts"
 export { batch } from "#harness/run/checker.ts"
 export type { Counts, Disagreement, Judge, Options, RunResult, Verdict } from "#harness/run/options.ts"
+
+/** The relay of each node agent that can be replaced. */
+const relayMakers: Readonly<Record<NodeAgent, MakeRelay>> = {
+  kubelet: makeKubeletRelay,
+  "kube-proxy": makeProxyRelay
+}
 
 const slice_ms = 1_000 // ASSUMED: how far a run goes on after Ctrl-C.
 const sliceSteps_max = 500 // ASSUMED: a step of a large cluster takes a millisecond; signals wait for the slice.
@@ -63,6 +72,7 @@ const checksOf = ({ external, topology }: RunInput, options: Options): Options =
 }
 
 export class Run {
+  readonly #scope = Scope.makeUnsafe()
   readonly #cluster: Cluster
   /** The run's own copy, which its parts share. Only `extend` changes it. */
   readonly #input: RunInput
@@ -104,34 +114,42 @@ export class Run {
     const steered = input.script?.steps.filter((step) => step.type === "steer") ?? []
     const steering = steered.length === 0 ? undefined : new Steering(steered)
     const parts = steering === undefined ? options.parts : { ...steering.parts, ...options.parts }
-    this.#cluster = build({
-      seed: input.seed,
-      topology: input.topology,
-      choices: input.choices,
-      controllers: controllersOf(input, options),
-      agentRelay:
-        input.external === undefined
-          ? undefined
-          : Effect.suspend(() => this.external!.agentProgram(relayMakers, input.topology)),
-      webhookPort:
-        input.external !== undefined &&
-        input.topology.resources?.includes("mutatingwebhookconfigurations") &&
-        input.topology.resources.includes("validatingwebhookconfigurations")
-          ? (...call) => this.external!.callWebhook(...call)
-          : undefined,
-      serviceWebhooks: assumed && { assumed },
-      listen: (line) => {
-        this.#workload.onEvent(line)
-        options.listen?.(line)
-        if (hidden === undefined) this.#checker.write(line)
-        else for (const shown of hidden.translate(line)) this.#checker.write(shown)
+    this.#cluster = build(
+      {
+        seed: input.seed,
+        topology: input.topology,
+        choices: input.choices,
+        controllers: controllersOf(input, options),
+        agentRelay:
+          input.external === undefined
+            ? undefined
+            : Effect.suspend(() => this.external!.agentProgram(relayMakers, input.topology)),
+        webhookPort:
+          input.external !== undefined &&
+          input.topology.resources?.includes("mutatingwebhookconfigurations") &&
+          input.topology.resources.includes("validatingwebhookconfigurations")
+            ? (...call) => this.external!.callWebhook(...call)
+            : undefined,
+        serviceWebhooks: assumed && { assumed },
+        listen: (line) => {
+          this.#workload.onEvent(line)
+          options.listen?.(line)
+          if (hidden === undefined) this.#checker.write(line)
+          else for (const shown of hidden.translate(line)) this.#checker.write(shown)
+        },
+        ...(parts === undefined ? {} : { parts }),
+        ...(options.freeze === undefined ? {} : { freeze: options.freeze })
       },
-      ...(parts === undefined ? {} : { parts }),
-      ...(options.freeze === undefined ? {} : { freeze: options.freeze })
-    })
+      this.#scope
+    )
     this.#workload = new Workload(this.#cluster, input, options.director, steering)
     this.#phases = new Phases(this.#cluster, input, this.#checker, this.#workload)
     this.#workload.start()
+  }
+
+  /** Ends the cluster. The results stay readable. */
+  [Symbol.dispose](): void {
+    Effect.runSync(Scope.close(this.#scope, Exit.void))
   }
 
   /** Runs a slice of simulated time, or a part of one. Returns false when the run is over. */
@@ -355,7 +373,7 @@ export class Run {
 
 /** Runs the input to its end. */
 export const run = (input: RunInput, options: Options): RunResult => {
-  const one = new Run(input, options)
+  using one = new Run(input, options)
   while (one.step()) {
     /* The run does the work. */
   }
@@ -364,7 +382,7 @@ export const run = (input: RunInput, options: Options): RunResult => {
 
 /** Like `run`, for a caller that must react to signals. */
 export function* slicedRun(input: RunInput, options: Options, signal?: AbortSignal): Sliced<RunResult> {
-  const started = new Run(input, options)
+  using started = new Run(input, options)
   yield* started.slices(signal)
   return started.result()
 }

@@ -15,8 +15,8 @@ import { cacheConverges, cacheEvents, cacheIsFresh } from "#properties/kubernete
 import { cycleResults } from "#properties/kubernetes/scheduler/cycle-results.ts"
 import { assignsUsableVolumes, waitsForVolumes } from "#properties/kubernetes/scheduler/delayed-binding.ts"
 import { devices } from "#properties/kubernetes/scheduler/devices.ts"
-import { bindsPromptly, boundPodRuns, nothingIsDue, podIsScheduled } from
-  "#properties/kubernetes/scheduler/eventually-runs.ts"
+import { bindsPromptly, boundPodRuns, nothingIsDue } from "#properties/kubernetes/scheduler/eventually-runs.ts"
+import { podIsScheduled } from "#properties/kubernetes/scheduler/eventually-scheduled.ts"
 import { failuresMatchRequests } from "#properties/kubernetes/scheduler/failures.ts"
 import { wakeUpIsJustified } from "#properties/kubernetes/scheduler/hints.ts"
 import { noLostWakeUp } from "#properties/kubernetes/scheduler/lost-wake-ups.ts"

@@ -1,5 +1,5 @@
 /** Test helpers that check one property on written outcomes, or on a small simulated run with replaced parts. */
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import { epoch_ms } from "#model/limits.ts"
 import { timeOf } from "#model/objects/time.ts"
 import { properties } from "#properties/kubernetes/all.ts"

@@ -1,7 +1,8 @@
 /** Runs a test's own API calls against a small simulated cluster, or feeds a list of events to one chart. */
 import { Effect } from "effect"
 import { type Client, make as makeClient } from "#impl/client.ts"
-import { build, type Topology } from "#impl/cluster.ts"
+import { build } from "#impl/cluster.ts"
+import type { Topology } from "#impl/cluster/options.ts"
 import { charts } from "#model/cluster.ts"
 import type { Line } from "#model/events.ts"
 import type { Fault } from "#model/events/faults.ts"

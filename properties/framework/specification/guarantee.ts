@@ -1,5 +1,5 @@
 /**
- * The guarantees of the whole cluster. An object is at its goal, or obstacles.ts finds why it cannot be. Nothing that
+ * The guarantees of the whole cluster. An object is at its goal, or an obstacle says why it cannot be. Nothing that
  * the responsible component says or does counts as an obstacle, so a request that is refused for its own content
  * extends no deadline here.
  */
@@ -9,7 +9,7 @@ import type { Pod } from "#model/objects/pod.ts"
 import type { AnyWrite } from "#model/specification.ts"
 import { type History, isChange } from "#properties/framework/history.ts"
 import type { Stored } from "#properties/framework/history/store.ts"
-import { obstacles, obstacleTo, type Step } from "#properties/framework/obstacles.ts"
+import { obstacles, type Step } from "#properties/framework/obstacles.ts"
 import { appliesTo, firstObstacle, obstacleUnknown } from "#properties/framework/obstacles/coverage.ts"
 import type { Obstacle } from "#properties/framework/obstacles/obstacle.ts"
 import { leadsTo, type LeadsTo, type Unless } from "#properties/framework/property.ts"
@@ -29,34 +29,39 @@ interface Guarantee<View, Write extends AnyWrite> extends Claim {
   readonly by: Component<View, Write>
   /** Describes what the subject lacks. Undefined if it is at its goal. */
   readonly lacks: (view: View) => string | undefined
-  /** The write that brings it closer, and the step whose obstacles can prevent that write. */
+  /** The write that brings it closer, the name of that step, and what can prevent it. */
   readonly write: Write["type"]
-  readonly step: Step
+  readonly step: string
+  readonly unless: ReadonlyArray<Obstacle<never>>
   /** The Unix time before which the rules do not allow the write. */
   readonly from_ms?: (view: View) => number
   readonly within_ms: number
 }
 
 /** The subjects for which a commit may begin or end an obstacle. */
-const obstructedBy = (step: Step, of: Resource, { event }: Line, now: Stored): ReadonlyArray<ApiObject> => {
+const obstructedBy = (
+  unless: ReadonlyArray<Obstacle<never>>,
+  of: Resource,
+  { event }: Line,
+  now: Stored
+): ReadonlyArray<ApiObject> => {
   if (!isChange(event)) return []
-  const scope = obstacles[step].find(({ reads }) => reads?.[event.resource as Resource])?.reads?.[
-    event.resource as Resource
-  ]
+  const resource = event.resource as Resource
+  const scope = unless.find(({ reads }) => reads?.[resource])?.reads?.[resource]
   const { name, namespace = name } = (event.object as ApiObject).metadata
   if (scope === undefined) return []
   return scope === "cluster" ? now[of].all() : now[of].by(scope, scope === "node" ? name : namespace)
 }
 
 export const guarantee = <View, Write extends AnyWrite>(declared: Guarantee<View, Write>): LeadsTo => {
-  const { from_ms, lacks, step, within_ms, write } = declared
+  const { from_ms, lacks, step, unless, within_ms, write } = declared
   const component = erased(declared.by)
   const dutyOf = (watch: Watch, history: History): Duty => ({
     of: component.of,
     isWaiting: watch.observer.isWaiting,
     subjectsAt: (line) => {
       const own = watch.observer.subjectsAt(line)
-      const obstructed = obstructedBy(step, component.of, line, history.now)
+      const obstructed = obstructedBy(unless, component.of, line, history.now)
       return own === "all" || obstructed.length === 0
         ? own
         : [...own, ...obstructed.map(({ metadata }) => metadata.uid)]
@@ -65,7 +70,7 @@ export const guarantee = <View, Write extends AnyWrite>(declared: Guarantee<View
       const view = watch.observer.viewOf(store, subject) as View
       const detail = lacks(view)
       if (detail === undefined) return []
-      const obstacle = obstacleTo(step, subject, history, store, changes)
+      const obstacle = firstObstacle(unless, subject as never, { history, now: store, changes })
       return [{ name: step, write, detail, obstacle, ...(from_ms && { from_ms: from_ms(view) }) }]
     },
     obligationOf: (subject, item) => ({
@@ -76,7 +81,7 @@ export const guarantee = <View, Write extends AnyWrite>(declared: Guarantee<View
   })
   const follow = (watch: Watch, history: History): ReturnType<Watch["follow"]> => watch.follow(dutyOf(watch, history))
   const property = overDeadlines(component, declared, follow, () => true)
-  return { ...property, deadline_ms: deadlineOf_ms(component) + within_ms, exemptions: obstacles[step] }
+  return { ...property, deadline_ms: deadlineOf_ms(component) + within_ms, exemptions: unless }
 }
 
 /** The obstacles as the exemptions of a declared property. */

@@ -1,5 +1,5 @@
 /** The description of a planted bug. */
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import type { Topic } from "#harness/search/campaign/run-sources.ts"
 
 export interface Bug {

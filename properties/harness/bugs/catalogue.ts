@@ -2,7 +2,7 @@
  * Planted bugs: real bugs, each re-created through the cluster's override points, in one file per component. Each names
  * its source and the properties that it must violate.
  */
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import { bugs as apiServer } from "#harness/bugs/api-server.ts"
 import { bugs as client } from "#harness/bugs/client.ts"
 import { bugs as cloud } from "#harness/bugs/cloud.ts"

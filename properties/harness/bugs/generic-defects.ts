@@ -4,7 +4,7 @@
  */
 import { Context, Effect } from "effect"
 import { Client, ClientOverride } from "#impl/client.ts"
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import { SharedParts } from "#impl/controller/shared-parts.ts"
 import { Informers, InformersOverride } from "#impl/informer.ts"
 import { Process } from "#impl/ports.ts"

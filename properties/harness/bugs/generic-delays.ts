@@ -4,7 +4,7 @@
  */
 import { Context, Effect } from "effect"
 import { make as makeClient } from "#impl/client.ts"
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import { type Connection, Network, Process } from "#impl/ports.ts"
 import { SharedParts } from "#impl/controller/shared-parts.ts"
 import type { Program, Services } from "#impl/sim/world.ts"

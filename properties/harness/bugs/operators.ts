@@ -3,7 +3,7 @@
  * StatefulSet controller, which does the same work.
  */
 import { Effect } from "effect"
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import { act, type SyncInput } from "#impl/controllers/stateful-set.ts"
 import { Claims } from "#impl/controllers/stateful-set/claims.ts"
 import { isDesired, ordinalOf, podName, startOf } from "#impl/controllers/stateful-set/identity.ts"

@@ -6,7 +6,7 @@
  * They are synthetic, unlike the catalogue's bugs. A new controller adds its three here.
  */
 import { Effect } from "effect"
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import * as informer from "#impl/informer.ts"
 import { consistentList } from "#impl/informer/initial-list.ts"
 import type { Informers } from "#impl/informer.ts"

@@ -4,7 +4,6 @@
  */
 import type { Line } from "#model/events.ts"
 import { isNodeAgent, type Replaceable } from "#model/events/replaceable.ts"
-import { ExternalAgents } from "#harness/checks/external-agents.ts"
 import { ExternalProcess } from "#harness/checks/external-process.ts"
 import { endsQuiescence } from "#harness/checks/ends-quiescence.ts"
 import type { CaseCounts } from "#harness/checks/cases.ts"
@@ -15,6 +14,19 @@ import { sync_ms } from "#properties/framework/history/bounds.ts"
 import type { Property } from "#properties/framework/property.ts"
 import type { Profile } from "#properties/framework/property/traits.ts"
 import { externalOnly, isCheckable, propertiesOf } from "#properties/kubernetes/replaced.ts"
+
+/**
+ * Presents the real processes of a node agent to its properties. Their relays record under the simulated agent's names,
+ * and have its faults, so no event needs a translation. Those that name another relay are left out.
+ */
+class ExternalAgents {
+  readonly runsSince_ms = 0
+  readonly hasStarted = true
+
+  translate(line: Line): ReadonlyArray<Line> {
+    return "relay" in line.event ? [] : [line]
+  }
+}
 
 /** The cluster is quiescent if nothing but Leases, heartbeats and Events is written for this long. */
 const rest_ms = sync_ms

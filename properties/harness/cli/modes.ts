@@ -1,6 +1,5 @@
 /** The modes: what selects each, its flags, and where its code is. */
 import { type CampaignFlags, campaignFlags, mergeFlags, workloadFlags } from "#harness/modes/campaign/flags.ts"
-import { loadSearcher } from "#harness/cli/load-searcher.ts"
 import { componentFlags } from "#harness/modes/component/flags.ts"
 import { controllerFlags } from "#harness/modes/controller/flags.ts"
 import { crashFlags } from "#harness/modes/crash-each-write/flags.ts"
@@ -35,7 +34,7 @@ export const campaign: Mode = mode({
   title: "The simulated cluster under random workloads and faults",
   flags: campaignFlags,
   run: confirming(async (flags: CampaignFlags, context) =>
-    (await import("#harness/modes/campaign/run.ts")).checkCampaign(flags, context, loadSearcher)
+    (await import("#harness/modes/campaign/run.ts")).checkCampaign(flags, context)
   )
 })
 
@@ -117,8 +116,7 @@ export const merge: Mode = mode({
   name: "merge",
   title: "The shards of a campaign",
   flags: mergeFlags,
-  run: async (flags, context) =>
-    (await import("#harness/modes/campaign/merge.ts")).mergeShards(flags, context, loadSearcher)
+  run: async (flags, context) => (await import("#harness/modes/campaign/merge.ts")).mergeShards(flags, context)
 })
 
 export const scenario: Mode = mode({

@@ -4,7 +4,6 @@ import type { VerdictCommand } from "#harness/cli/dispatch.ts"
 import { type Given, valuesOf } from "#harness/cli/mode-flags.ts"
 import { withSettings } from "#harness/cli/settings.ts"
 import { handler } from "#harness/cli/commands/flags.ts"
-import { loadSearcher } from "#harness/cli/load-searcher.ts"
 import * as modes from "#harness/cli/modes.ts"
 import { envtestFlags } from "#harness/modes/serve/envtest/flags.ts"
 import { reportFlags } from "#harness/options/shared-flags.ts"
@@ -14,7 +13,7 @@ const actAsWorker = handler(async (task: string) => {
   if (task === "manifests") await (await import("#harness/modes/manifests/worker.ts")).serveParent()
   else if (task === "controller") await (await import("#harness/modes/controller/worker.ts")).serveParent()
   else if (task === "component") await (await import("#harness/modes/component/worker.ts")).serveParent()
-  else await (await import("#harness/search/worker.ts")).actAsWorker(task, loadSearcher)
+  else await (await import("#harness/check.ts")).actAsWorker(task)
   return 0
 })
 

@@ -2,7 +2,7 @@
 import { objectText } from "#model/difference.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { obstacles, type Step } from "#properties/framework/obstacles.ts"
+import { obstaclesByStep, type Step } from "#harness/explain/pod-obstacles.ts"
 import { appliesTo } from "#properties/framework/obstacles/coverage.ts"
 import type { Obstacle } from "#properties/framework/obstacles/obstacle.ts"
 import type { Reason } from "#harness/explain/link.ts"
@@ -74,9 +74,9 @@ const uncovered = (resource: string, { history }: Past): Reason => {
 export const obstacleReasons = (step: Step, subject: ApiObject, past: Past): ReadonlyArray<Reason> => {
   const { history } = past
   // The guarantee of removal counts from the end of the faults, so its own obstacles omit a node that is down.
-  const ofNode = step === "removal" ? obstacles.start.filter(({ reads }) => reads?.nodes !== undefined) : []
+  const ofNode = step === "removal" ? obstaclesByStep.start.filter(({ reads }) => reads?.nodes !== undefined) : []
   const state = { history, now: history.now }
-  return [...obstacles[step], ...ofNode].flatMap((obstacle): ReadonlyArray<Reason> => {
+  return [...obstaclesByStep[step], ...ofNode].flatMap((obstacle): ReadonlyArray<Reason> => {
     const { name } = obstacle
     const applies = appliesTo(obstacle, subject as never, state)
     if (applies === undefined) return [uncovered(obstacle.undecidedBy!(subject as never, state)!, past)]

@@ -6,7 +6,7 @@ import { objectWithUid } from "#properties/framework/event-objects.ts"
 import { History, isChange } from "#properties/framework/history.ts"
 import { Coverage, noCoverage } from "#properties/framework/history/coverage.ts"
 import { resourcesIn } from "#properties/framework/history/store.ts"
-import { obstacles } from "#properties/framework/obstacles.ts"
+import { obstaclesByStep } from "#harness/explain/pod-obstacles.ts"
 import type { AnyComponent } from "#properties/framework/specification/component.ts"
 import { type Verdict, type Watch, watchOf } from "#properties/framework/specification/watch.ts"
 import { leftOutBy } from "#harness/checks/left-out.ts"
@@ -79,7 +79,7 @@ export class Past {
     for (const component of componentsIn(this.lines[0], coverage, shown)) {
       this.watches.set(component, watchOf(history, component, "why"))
     }
-    for (const { uses = [] } of Object.values(obstacles).flat()) {
+    for (const { uses = [] } of Object.values(obstaclesByStep).flat()) {
       for (const part of uses) history.part(part)
     }
     for (const line of this.lines) this.#follow(line)

@@ -3,12 +3,12 @@ import { fileURLToPath } from "node:url"
 import type * as fc from "fast-check"
 import type { Property } from "#properties/framework/property.ts"
 import { campaignFlags } from "#harness/modes/campaign/flags.ts"
-import { campaignReport } from "#harness/search/report.ts"
+import { playAll, shrinkAndReport } from "#harness/check.ts"
 import { type Campaign, readShares } from "#harness/search/results.ts"
 import { searchPlanOf, soughtIn, usersIn } from "#harness/search/guided/plan.ts"
 import { judging } from "#harness/options/checks.ts"
-import { searcher } from "#harness/search/guided/searcher.ts"
-import { work } from "#harness/search/worker.ts"
+import { onRecordings } from "#harness/search/known-defects/report.ts"
+import { trialsOf } from "#harness/search/worker.ts"
 import type { Controls, Plan } from "#harness/search/workers.ts"
 import type { Choice } from "#harness/checks/selection.ts"
 import type { ModeContext } from "#harness/options/mode.ts"
@@ -98,7 +98,7 @@ const runCampaign = async (
   }
   return withTemporaryDirectory("check", async (directory) => {
     const plan = { ...given, out: directory() }
-    await work(plan, worker, { signal, report, lastRun: () => lastRun }, { choice, inputs, searcher })
+    await playAll(trialsOf(plan, worker, { signal, report, lastRun: () => lastRun }, { choice, inputs }))
     return readShares(plan, [worker], { failedWorkers: 0, isStopped: false, unwritten: new Map() })
   })
 }
@@ -140,7 +140,7 @@ export const testCampaign = async (options: CheckOptions): Promise<CheckResult> 
   const search = inputs === undefined ? searchFor(choice, runs) : undefined
   const properties = usersIn(judging(undefined, choice).selection)
   const task = { properties, module: selected.properties, kubernetes: undefined, waived: waive }
-  const recorded = search && searcher.onRecordings(task)
+  const recorded = search && onRecordings(task)
   // The first violation ends the campaign.
   const ended = (recorded?.refuted.length ?? 0) > 0 && { runs: 0, examples: false }
   const plan = {
@@ -156,10 +156,8 @@ export const testCampaign = async (options: CheckOptions): Promise<CheckResult> 
     minutes: undefined
   }
   const campaign = await runCampaign(plan, choice, context.signal, inputs && sampled(inputs, seed, properties))
-  const report = await campaignReport(
-    campaign,
-    { shrinkSeconds, choice, searcher: search && searcher, recorded },
-    context
-  ).finally(() => context.out.close())
+  const report = await shrinkAndReport(campaign, { shrinkSeconds, choice, recorded }, context).finally(() =>
+    context.out.close()
+  )
   return { runs: report.statistics.runs, checked: heldIds(report) }
 }

@@ -1,10 +1,19 @@
 /** The heading of a violation, as `check`, `merge` and `show` print it. */
 import { properties } from "#properties/kubernetes/all.ts"
-import { cited } from "#harness/report/cited-invariants.ts"
 import { requirementRows } from "#harness/report/requirement-rows.ts"
 import { coloured } from "#harness/report/terminal.ts"
 import { internalFailures } from "#harness/checks/internal-failures.ts"
 import { type Broken, conformsTo, violationHeadings } from "#harness/checks/violation.ts"
+import { invariantOf } from "#model/invariants.ts"
+
+/** A trace of another version may name what this catalogue does not have. */
+const sentenceOf = (number: number): string => invariantOf(number)?.says ?? "not in this version's catalogue"
+
+/** One line per invariant. */
+const cited = (numbers: ReadonlyArray<number>): ReadonlyArray<string> => {
+  const width = Math.max(...numbers.map((number) => String(number).length))
+  return numbers.map((number) => `${String(number).padStart(width)}  ${sentenceOf(number)}`)
+}
 
 /** The oldest files have the property's sentence in `property`, and no `says`. */
 type Stored = Pick<Broken, "id" | "kind"> & { readonly property?: string; readonly says?: string }

@@ -1,12 +1,13 @@
 /** A component that never lets simulated time advance is reported by a run and by a campaign. */
 import { Effect, Option } from "effect"
 import { describe, expect, it } from "vitest"
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import { Journal } from "#impl/journal.ts"
 import { Network } from "#impl/ports.ts"
 import { generateWholeRun } from "#harness/generate.ts"
 import { Run } from "#harness/run.ts"
 import { campaign } from "#harness/search/campaign.ts"
+import { playAll } from "#harness/check.ts"
 
 const input = { ...generateWholeRun(3, 0), safety_ms: 60_000, operations: [], faults: [] }
 /** The first controller manager to lead runs `endless` instead of starting its informers. */
@@ -40,7 +41,7 @@ describe("a livelock", () => {
   })
 
   it("of events within one task is the campaign's verdict, and names the actor", async () => {
-    const { failures } = await campaign({ seed: 9, runs: 1, inputs: [input], properties: [], parts: chatter })
+    const { failures } = await playAll(campaign({ seed: 9, runs: 1, inputs: [input], properties: [], parts: chatter }))
     expect(failures[0].broken.kind).toBe("crash")
     expect(failures[0]?.broken.message)
       .toMatch(/^1000000 lines .* running: (controller-manager\/\d) × 1000\nlast lines:\n {2}\1 key\.added chatter/)

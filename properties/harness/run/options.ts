@@ -1,5 +1,5 @@
 /** The options and the result of one run. */
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import type { Hosted } from "#impl/controller/custom.ts"
 import type { Line } from "#model/events.ts"
 import type { Broken, Owed } from "#harness/checks/violation.ts"

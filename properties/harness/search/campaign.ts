@@ -10,7 +10,6 @@
 import { TargetCounts } from "#harness/search/campaign/target-counts.ts"
 import { isBuiltIn } from "#harness/checks/built-in.ts"
 import { checkedInRig } from "#harness/checks/left-out.ts"
-import { setImmediate } from "node:timers/promises"
 import { Effect } from "effect"
 import { generateRun, generateVariation, type Options as GeneratorOptions } from "#harness/generate.ts"
 import type { Example } from "#harness/generate/corpus.ts"
@@ -32,6 +31,7 @@ import { type SituationRun, Situations } from "#harness/search/campaign/situatio
 import { needsOf } from "#properties/framework/required-events.ts"
 import { Random } from "#harness/generate/directed/random.ts"
 import { Tried } from "#harness/generate/directed/tried.ts"
+import type { Source } from "#harness/search/trial.ts"
 
 export interface CampaignOptions extends Options {
   readonly seed: number
@@ -97,7 +97,6 @@ const keptEvery = 12 // ASSUMED: most generated runs are short, so these take ab
 const firstKept = 4 // ASSUMED
 /** One run in this many looks for the targets of the rules. */
 export const targetsEvery = 4 // ASSUMED
-const yieldEvery_ms = 50 // ASSUMED: the longest time that Ctrl-C waits for the event loop.
 
 const overtime_ms = 500
 /** The time limit usually cuts a run, which then does not count. A run that has lasted this long may be stuck. */
@@ -131,7 +130,6 @@ class Campaign {
   readonly #targets: TargetCounts
   readonly #runsByPart = new Map<string, number>()
   readonly #began_ms = performance.now()
-  #yielded_ms = performance.now()
   #isStopped = false
   #varied = 0
   #situations: Situations | undefined
@@ -155,7 +153,7 @@ class Campaign {
     })
   }
 
-  async go(): Promise<Summary> {
+  async *trials(): Source<Summary> {
     const givenInputs = this.#options.inputs?.[Symbol.iterator]()
     const { every = 1, first = 0, followsEarlierRuns = false, hasComponentRuns = false } = this.#options
     // Ordering the situations takes a second in which no signal is handled, so it comes before the first run.
@@ -164,18 +162,18 @@ class Campaign {
     }
     const corpusEntries = this.#options.examples?.all ?? []
     const waiting = corpusEntries.filter((_, i) => i % every === first)
-    if (Number.isFinite(this.#options.runs)) await this.#runEntries(waiting.splice(0), first)
+    if (Number.isFinite(this.#options.runs)) yield* this.#runEntries(waiting.splice(0), first)
     for (let count = 0; this.#shouldContinue(count); count++) {
       const index = first + count * every
       while (waiting.length > 0 && this.#isDue("example") && this.#shouldContinue(0))
-        await this.#runNext(waiting, index)
+        yield* this.#runNext(waiting, index)
       if (!this.#shouldContinue(count)) break
       if (index > (this.#options.lastRun?.() ?? Infinity)) break
       const next = givenInputs?.next()
       if (next?.done === true) break
-      if (!(await this.#runNumbered(index, next?.value))) break
+      if (!(yield* this.#runNumbered(index, next?.value))) break
       if (!this.#isDue("variation")) continue
-      if ((count + 1) % keptEvery === firstKept) await this.#varyKept(index)
+      if ((count + 1) % keptEvery === firstKept) yield* this.#varyKept(index)
       const variationIndex = (index + 1) / variationEvery - 1
       const entry =
         corpusEntries.length === 0 || !Number.isInteger(variationIndex)
@@ -183,7 +181,7 @@ class Campaign {
           : corpusEntries[variationIndex % corpusEntries.length]!
       if (entry === undefined || !this.#shouldContinue(0)) continue
       const variation = Math.floor(variationIndex / corpusEntries.length)
-      await this.#runOne(
+      yield* this.#runOne(
         generateVariation(this.#options.seed, entry, variation),
         { kind: "variation", run: index + 1, example: `${entry.name}, variation ${variation + 1}` },
         this.#options.examples!.options
@@ -200,7 +198,7 @@ class Campaign {
   }
 
   /** Returns false if the run was interrupted. */
-  async #runNumbered(index: number, given: RunInput | undefined): Promise<boolean> {
+  async *#runNumbered(index: number, given: RunInput | undefined): Source<boolean> {
     const { followsEarlierRuns = false, hasComponentRuns = false, runs, seed } = this.#options
     const which = { kind: "numbered", run: index } as const
     const random = (): Random => new Random(seed, `run ${index}`)
@@ -209,17 +207,17 @@ class Campaign {
     const situations = isDivided ? this.#situationsAt(index, random(), tried) : undefined
     if (situations !== undefined) {
       const { component, input } = situations
-      return (await this.#runOne(input, { ...which, component }, this.#options)) !== undefined
+      return (yield* this.#runOne(input, { ...which, component }, this.#options)) !== undefined
     }
     const source = followsEarlierRuns ? this.#division.next(Number.isFinite(runs)) : this.#division.at(index)
     if (!isDivided || source === undefined) {
-      return (await this.#runOne(given ?? this.#wholeClusterRun(index), which, this.#options)) !== undefined
+      return (yield* this.#runOne(given ?? this.#wholeClusterRun(index), which, this.#options)) !== undefined
     }
     const triedBefore = this.#options.repeat === undefined ? tried : tried.copy()
     const again = (): Repetition => source.generate(random(), triedBefore.copy())
     const { director, input } = source.generate(random(), tried)
     const options = { ...this.#options, director }
-    const ran = await this.#runOne(input, { ...which, component: source.component }, options, again)
+    const ran = yield* this.#runOne(input, { ...which, component: source.component }, options, again)
     if (ran !== undefined) this.#division.charge(source, ran)
     return ran !== undefined
   }
@@ -252,32 +250,32 @@ class Campaign {
     return (this.#situations ??= new Situations({ seed, topic: about, usersNeeds }))
   }
 
-  async #runEntries(entries: ReadonlyArray<Example>, run: number): Promise<void> {
+  async *#runEntries(entries: ReadonlyArray<Example>, run: number): Source<void> {
     for (const entry of entries) {
       if (!this.#mayRun()) return
-      await this.#runOne(entry.input, { kind: "example", run, example: entry.name }, this.#options.examples!.options)
+      yield* this.#runOne(entry.input, { kind: "example", run, example: entry.name }, this.#options.examples!.options)
     }
   }
 
   /** Every seed would repeat the same entries, so a campaign about components varies them, in turn and without end. */
-  async #runNext(waiting: Array<Example>, run: number): Promise<void> {
+  async *#runNext(waiting: Array<Example>, run: number): Source<void> {
     const { examples, hasComponentRuns = false, seed } = this.#options
-    if (!hasComponentRuns) return this.#runEntries(waiting.splice(0, 1), run)
+    if (!hasComponentRuns) return yield* this.#runEntries(waiting.splice(0, 1), run)
     const [entry] = waiting.splice(new Random(seed, `entry ${this.#varied}`).below(Math.ceil(waiting.length / 2)), 1)
     const variation = ++this.#varied
     waiting.push(entry!)
     const example = `${entry!.name}, variation ${variation}`
-    await this.#runOne(
+    yield* this.#runOne(
       generateVariation(seed, entry!, -variation),
       { kind: "example", run, example },
       examples!.options
     )
   }
 
-  async #varyKept(index: number): Promise<void> {
+  async *#varyKept(index: number): Source<void> {
     const made = this.#shouldContinue(0) ? this.#kept?.variation(index) : undefined
     if (made === undefined) return
-    await this.#runOne(
+    yield* this.#runOne(
       made.input,
       { kind: "variation", run: index + 1, example: made.name },
       this.#options.kept!.options
@@ -318,12 +316,12 @@ class Campaign {
   }
 
   /** Returns undefined if the run was interrupted. */
-  async #runOne(
+  async *#runOne(
     planned: RunInput,
     which: Pick<Ran, "component" | "example" | "kind" | "run">,
     options: Options,
     again: () => Repetition = () => ({ input: planned })
-  ): Promise<Ran | undefined> {
+  ): Source<Ran | undefined> {
     const began_ms = performance.now()
     const given = inRelease(planned, this.#options.kubernetes)
     // The variations of kept inputs need a whole cluster, in which no user acts in the place of a component.
@@ -335,15 +333,16 @@ class Campaign {
     }
     const limited = this.#limitOf(which)
     const findsTargets = this.#findsTargets(which.component ?? which.kind)
-    const run = new Run(given, { ...options, ...limited, record, findsTargets })
-    while (run.step()) {
-      if (performance.now() - this.#yielded_ms < yieldEvery_ms) continue
-      await this.#yield(run)
-      if (which.run > (this.#options.lastRun?.() ?? Infinity)) return undefined
-      if (!this.#cutOff.aborted && !this.#memory.isFull()) continue
-      if (run.violations().length > 0) break
-      return this.#abandon(nameOf(which), began_ms)
+    let isLeft = false
+    const isUnwanted = (): boolean => which.run > (this.#options.lastRun?.() ?? Infinity)
+    const isWanted = (run: Run): boolean => {
+      this.#reportProgress(run)
+      isLeft = isUnwanted() || this.#cutOff.aborted || this.#memory.isFull()
+      return !isLeft
     }
+    const run = yield { input: given, options: { ...options, ...limited, record, findsTargets }, isWanted }
+    if (isLeft && isUnwanted()) return undefined
+    if (isLeft && run.violations().length === 0) return this.#abandon(nameOf(which), began_ms)
     const { broken: found, counts, reached, rested, undecided } = run.result()
     const input = run.isAsGiven ? given : run.input
     const ofUser = found && (await this.#runUsersProperties(input, found, options))
@@ -405,14 +404,11 @@ class Campaign {
     return undefined
   }
 
-  /** Yields to signals and timers. */
-  async #yield(run: Run): Promise<void> {
-    await setImmediate()
-    this.#yielded_ms = performance.now()
+  #reportProgress(run: Run): void {
     this.#options.progress?.({
       run: this.#tally.runs,
       virtual_ms: this.#tally.virtual_ms + run.result().counts.virtual_ms,
-      wall_ms: this.#yielded_ms - this.#began_ms
+      wall_ms: performance.now() - this.#began_ms
     })
   }
 
@@ -433,4 +429,4 @@ class Campaign {
   }
 }
 
-export const campaign = (options: CampaignOptions): Promise<Summary> => new Campaign(options).go()
+export const campaign = (options: CampaignOptions): Source<Summary> => new Campaign(options).trials()

@@ -2,7 +2,6 @@
  * One worker's search for counterexamples. Every run checks all selected properties that still stand, and no others.
  * The properties take turns in choosing the next run. With a budget of runs, the search depends only on its seed.
  */
-import { setImmediate } from "node:timers/promises"
 import type { Property } from "#properties/framework/property.ts"
 import type { SearchTask } from "#harness/search/guided/task.ts"
 import { isProgressing } from "#harness/search/report/guided.ts"
@@ -13,18 +12,18 @@ import { checkedInRig } from "#harness/checks/left-out.ts"
 import type { Broken } from "#harness/checks/violation.ts"
 import { Random } from "#harness/generate/directed/random.ts"
 import { inRelease, type RunInput } from "#harness/generate/run-input.ts"
-import { type Options, Run } from "#harness/run.ts"
+import type { Options, Run } from "#harness/run.ts"
 import { Aim } from "#harness/search/guided/aim.ts"
 import { RealSearch, simulatedPerReal } from "#harness/search/on-kubernetes/real-search.ts"
 import { fastest, inputOfScenario } from "#harness/search/guided/scenario-input.ts"
 import { type ScenarioData, scenarioOf } from "#harness/search/recipes/recipe.ts"
-import { type Candidate, type Source, Sources } from "#harness/search/guided/sources.ts"
+import { type Candidate, type Source as Part, Sources } from "#harness/search/guided/sources.ts"
+import type { Source } from "#harness/search/trial.ts"
 
 /** ASSUMED: after this many events, no further operation or fault of a run begins. */
 const safetyEvents_max = 15_000
 /** ASSUMED: a run with this many events creates pods without end. It is left unfinished. */
 const events_max = 100_000
-const yieldEvery_ms = 50 // ASSUMED: the longest time that Ctrl-C waits for the event loop.
 
 interface Planned {
   readonly input: RunInput
@@ -49,7 +48,6 @@ class Search {
   #cost = 0
   #unfinishedRuns = 0
   #virtual_ms = 0
-  #yielded_ms = performance.now()
 
   constructor(task: SearchTask) {
     const { options, plan, wall_ms = Infinity, worker } = task
@@ -64,7 +62,7 @@ class Search {
     this.#real = task.real && new RealSearch(task.real, task)
   }
 
-  async go(): Promise<SearchTotals> {
+  async *trials(): Source<SearchTotals> {
     const { every, first } = this.#task.worker
     const { cost = Infinity, runs = Infinity, stopsWithoutProgress } = this.#task
     for (let turn = 0; this.#runs < runs && this.#cost < cost && !this.#isStopped; turn++) {
@@ -77,7 +75,7 @@ class Search {
       const source = this.#sources.accounts.next()
       const candidate = source.next(aims[(first + turn) % aims.length]!, random)
       if (candidate === undefined) this.#sources.accounts.remove(source)
-      else await this.#try(candidate, source, standing)
+      else yield* this.#try(candidate, source, standing)
       if ((turn + 1) % simulatedPerReal === 0 && this.#runs < runs) await this.#tryOnKubernetes()
     }
     while (stopsWithoutProgress && !this.#isStopped && this.#real?.hasNewCases(this.#standingProperties) === true) {
@@ -128,32 +126,36 @@ class Search {
   }
 
   /** Returns undefined if the search was stopped meanwhile. */
-  async #play(input: RunInput, options: Options): Promise<Run | undefined> {
+  async *#play(input: RunInput, options: Options): Source<Run | undefined> {
     let events = 0
-    const run = new Run(input, { ...options, listen: () => void events++ })
-    while (events < events_max && run.step()) {
-      if (performance.now() - this.#yielded_ms < yieldEvery_ms) continue
-      await setImmediate()
-      this.#yielded_ms = performance.now()
-      this.#task.controls.report({ type: "progress", virtual_ms: this.#virtual_ms })
-      if (this.#isStopped) return undefined
+    let isLeft = false
+    const run = yield {
+      input,
+      options: { ...options, listen: () => void events++ },
+      isAtLimit: () => events >= events_max,
+      isWanted: () => {
+        this.#task.controls.report({ type: "progress", virtual_ms: this.#virtual_ms })
+        isLeft = this.#isStopped
+        return !isLeft
+      }
     }
+    if (isLeft) return undefined
     run.violations()
     return run
   }
 
   /** Repeats the run without proxies, unless the violated property had none. */
-  async #unobserved(run: Run, options: Options, standing: ReadonlyArray<Aim>): Promise<Run | undefined> {
+  async *#unobserved(run: Run, options: Options, standing: ReadonlyArray<Aim>): Source<Run | undefined> {
     const idOf = (broken: Broken | undefined): string | undefined => broken?.thrownBy ?? broken?.id
     const aim = standing.find(({ property }) => property.id === idOf(run.result().broken))
     if (aim?.isObserved !== true) return run
     const { director: _director, safetyEvents_max: _events, ...others } = options
-    const again = await this.#play(run.input, { ...others, properties: standing.map(({ property }) => property) })
+    const again = yield* this.#play(run.input, { ...others, properties: standing.map(({ property }) => property) })
     if (again !== undefined && idOf(again.result().broken) !== aim.property.id) aim.stopObserving()
     return again
   }
 
-  async #try(candidate: Candidate, source: Source, standing: ReadonlyArray<Aim>): Promise<void> {
+  async *#try(candidate: Candidate, source: Part, standing: ReadonlyArray<Aim>): Source<void> {
     const began_ms = performance.now()
     const planned = this.#planned(
       candidate,
@@ -162,8 +164,8 @@ class Search {
     if (planned === undefined) return
     const properties = standing.map(({ checked }) => checked)
     const options = { ...this.#task.options, ...planned.options, properties, safetyEvents_max, isGenerated: true }
-    const played = await this.#play(planned.input, options)
-    const run = played && (await this.#unobserved(played, options, standing))
+    const played = yield* this.#play(planned.input, options)
+    const run = played && (yield* this.#unobserved(played, options, standing))
     if (run === undefined) return
     const { broken, counts, reached, rested, undecided } = run.result()
     const { every, first } = this.#task.worker
@@ -205,13 +207,7 @@ class Search {
   }
 
   /** Returns the ids of the properties that the run has shown something new. */
-  #learn(
-    ran: Ran,
-    run: Run,
-    candidate: Candidate,
-    source: Source,
-    standing: ReadonlyArray<Aim>
-  ): ReadonlyArray<string> {
+  #learn(ran: Ran, run: Run, candidate: Candidate, source: Part, standing: ReadonlyArray<Aim>): ReadonlyArray<string> {
     const cases = run.cases()
     const recipe = "recipe" in candidate ? candidate.recipe : undefined
     const cost = costOf(ran)
@@ -232,4 +228,4 @@ class Search {
   }
 }
 
-export const search = (task: SearchTask): Promise<SearchTotals> => new Search(task).go()
+export const guidedSearch = (task: SearchTask): Source<SearchTotals> => new Search(task).trials()

@@ -3,7 +3,6 @@ import { readFileSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { campaign } from "#harness/search/campaign.ts"
-import { campaignReport } from "#harness/search/report.ts"
 import { readTrace } from "#harness/saved/stored.ts"
 import { publish } from "#harness/report/publish.ts"
 import { always } from "#properties/framework/property.ts"
@@ -12,6 +11,7 @@ import { newDirectory, printedBy } from "#properties/testing/cli.ts"
 import { contextFor } from "#properties/testing/reports.ts"
 import { conclude } from "#harness/report/conclude.ts"
 import { properties } from "#properties/kubernetes/all.ts"
+import { playAll, shrinkAndReport } from "#harness/check.ts"
 
 const noDeletion = always(
   "test.no-deletion",
@@ -21,10 +21,12 @@ const noDeletion = always(
     ({ event }) =>
       event.type === "object.deleted" && event.resource === "pods" ? event.key : undefined
 )
-const summary = await campaign({ seed: 5, runs: 10, properties: [noDeletion], generate: { operations: 25, faults: 2 } })
+const summary = await playAll(
+  campaign({ seed: 5, runs: 10, properties: [noDeletion], generate: { operations: 25, faults: 2 } })
+)
 
 const published = async (rerun, shrinkSeconds, out = newDirectory()) => {
-  const report = await campaignReport({ summary, coverage: [] }, { shrinkSeconds, rerun }, contextFor(out))
+  const report = await shrinkAndReport({ summary, coverage: [] }, { shrinkSeconds, rerun }, contextFor(out))
   const { stdout } = await printedBy(() =>
     publish({ report, mode: "campaign", command: "" }, { out, junit: join(out, "junit.xml") })
   )
@@ -36,7 +38,7 @@ it("a campaign that missed a required `sometimes` property is inconclusive", asy
   const { id } = properties.find(({ kind }) => kind === "sometimes")
   const verdictWith = async (missed) => {
     const results = { summary: { ...summary, failures: [], missed }, coverage: [] }
-    return conclude(await campaignReport(results, { shrinkSeconds: 0 }, contextFor(newDirectory()))).verdict
+    return conclude(await shrinkAndReport(results, { shrinkSeconds: 0 }, contextFor(newDirectory()))).verdict
   }
   expect([await verdictWith([]), await verdictWith([id])]).toEqual(["held", "unknown"])
 })

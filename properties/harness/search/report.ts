@@ -1,32 +1,29 @@
 /** Turns the results of a campaign into its report. `check` and `merge` share it. */
-import { nameOf, situations, type Summary, variedSituations } from "#harness/search/tally.ts"
+import { situations, type Summary, variedSituations } from "#harness/search/tally.ts"
 import { conditionCoverage } from "#harness/search/campaign/target-counts.ts"
 import type { Coverage } from "#harness/checks/conformance/coverage.ts"
 import type { Choice } from "#harness/checks/selection.ts"
 import { plural } from "#harness/counts.ts"
 import { componentNames } from "#harness/generate/component-names.ts"
 import { blamed } from "#harness/counterexample/blame.ts"
-import { counterexampleOf } from "#harness/counterexample/record.ts"
 import { conditionFacts, coverageFacts, runFacts, speed } from "#harness/search/report/facts.ts"
 import { sweepFacts } from "#harness/report/sweep-totals.ts"
 import { campaignFinding, type Counterexample } from "#harness/counterexample/finding.ts"
 import { saveInconclusive } from "#harness/search/report/inconclusive.ts"
 import type { Campaign } from "#harness/search/results.ts"
-import type { RecordedDefects, Searcher } from "#harness/search/guided/task.ts"
+import type { RecordedDefects } from "#harness/search/guided/task.ts"
 import { realCaveat, realFacts, realRunsOf, whyNotReal } from "#harness/search/report/real-runs.ts"
 import { usersIn } from "#harness/search/guided/plan.ts"
 import { searchedIn, searchFacts, withFailedPremise } from "#harness/search/report/guided.ts"
 import { chartClaims } from "#harness/report/chart-claims.ts"
 import { type Judging, judging } from "#harness/options/checks.ts"
 import type { ModeContext } from "#harness/options/mode.ts"
-import { runInputOf } from "#harness/saved/stored.ts"
 import { blameUser } from "#harness/options/user-properties.ts"
 import { coveredCharts } from "#harness/report/pages/campaign-page.ts"
 import { BadInput } from "#harness/files/bad-input.ts"
 import { claimsOf, idsOf } from "#harness/report/claims.ts"
 import { knownDefectsIn } from "#harness/report/known-defects.ts"
 import { type Claim, findingOf, listed, type Report } from "#harness/report/report.ts"
-import type { Options } from "#harness/run.ts"
 import { bugs, partsOf } from "#harness/bugs/catalogue.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import { claimsBeside } from "#harness/report/own-failures.ts"
@@ -34,17 +31,11 @@ import { releaseText } from "#harness/options/kubernetes-flag.ts"
 import { defaultRelease } from "#model/kinds/releases.ts"
 
 export interface ReportOptions {
-  /** The time limit for shrinking, shared by all failures. */
-  readonly shrinkSeconds: number
   readonly choice?: Choice
-  /** A first row for the summary. */
-  readonly note?: Fact | undefined
+  /** Gives a first row for the summary, once the runs are over. */
+  readonly note?: (() => Fact) | undefined
   /** Set if a workload ran on the reduced cluster. */
   readonly reductions?: object | undefined
-  /** The checks for rerunning a failure; default: the selected properties and charts. */
-  readonly rerun?: Options
-  /** Present if the campaign had a search. */
-  readonly searcher?: Searcher | undefined
   readonly recorded?: RecordedDefects | undefined
 }
 
@@ -58,25 +49,6 @@ const workerFailure = findingOf({
   found: "another exit code",
   message: "a worker process failed; its error is on standard error"
 })
-
-/** Each failure gets an equal share of what is left of the time. */
-const counterexamplesOf = async (
-  campaign: Campaign,
-  checks: Options,
-  { searcher, shrinkSeconds }: ReportOptions,
-  context: ModeContext
-): Promise<ReadonlyArray<Counterexample>> => {
-  const { failures } = campaign.summary
-  const end_ms = performance.now() + shrinkSeconds * 1000
-  const shrunk = searcher?.counterexampleOf ?? counterexampleOf
-  const counterexamples: Array<Counterexample> = []
-  for (const [index, failed] of failures.entries()) {
-    const share_ms = Math.max(0, end_ms - performance.now()) / (failures.length - index)
-    const input = runInputOf(failed.input ?? null, `the result of ${nameOf(failed)}`)
-    counterexamples.push(await shrunk({ ...failed, input }, campaign, checks, share_ms, context))
-  }
-  return counterexamples
-}
 
 const propertyClaims = ({ cases, summary }: Campaign, { options, selection }: Judging): ReadonlyArray<Claim> => {
   return claimsOf(options.properties, cases ?? {}, idsOf(selection.own)).map((claim) => {
@@ -115,10 +87,10 @@ const jsonOf = (summary: Summary, coverage: Coverage): object => {
   }
 }
 
-/** Throws BadInput. */
-const plantedParts = ({ bug }: Campaign): Options["parts"] => {
+/** The checks and the planted bug with which the campaign ran. Throws BadInput. */
+export const checksFor = ({ bug }: Campaign, choice: Choice | undefined): Judging => {
   const parts = bug === undefined ? undefined : partsOf(bug)
-  if (bug === undefined || parts !== undefined) return parts
+  if (bug === undefined || parts !== undefined) return judging(parts, choice)
   throw new BadInput({ message: `the results need the planted bug ${bug}, which this version lacks` })
 }
 
@@ -135,21 +107,19 @@ const savedFacts = (saved: ReturnType<typeof saveInconclusive>): Report["facts"]
 
 const hasSearch = ({ searches = [], sweep }: Campaign): boolean => searches.length > 0 || sweep !== undefined
 
-/** Shrinks each distinct failure, and writes its files. Throws BadInput. */
-export const campaignReport = async (
+/** `counterexamples` are those of the campaign's failures, in their order. Throws BadInput. */
+export const campaignReport = (
   campaign: Campaign,
+  counterexamples: ReadonlyArray<Counterexample>,
   settings: ReportOptions,
   context: ModeContext
-): Promise<Report> => {
+): Report => {
   const { cases = {}, isOfOtherSimulator = false, searches = [], summary, sweep } = campaign
   const { choice = {}, note, recorded, reductions } = settings
-  const [bug, parts] = [bugs.find(({ id }) => id === campaign.bug), plantedParts(campaign)]
-  const checks = judging(parts, choice)
+  const bug = bugs.find(({ id }) => id === campaign.bug)
+  const checks = checksFor(campaign, choice)
   const { coverage, options, selection } = checks
   for (const counts of campaign.coverage) coverage.add(counts)
-  // Reruns of failures must not count as coverage, so they get checks of their own.
-  const rerun = settings.rerun ?? judging(parts, choice).options
-  const counterexamples = await counterexamplesOf(campaign, rerun, settings, context)
   const findings = counterexamples.map((found) => campaignFinding(found, context.isVerbose))
   blameUser(
     summary.failures.map(({ broken }, index) => ({ ...broken, seed: summary.seed, replay: findings[index]!.replay })),
@@ -176,7 +146,7 @@ export const campaignReport = async (
     undecided: [...(isSpared ? [] : undecidedOf(summary)), ...undecided, ...whyNotReal(real, counted)],
     facts: [
       ...listed("Planted bug", bug === undefined ? [] : [`${bug.id} (${bug.source})`, bug.mechanism]),
-      ...(note === undefined ? [] : [note]),
+      ...(note === undefined ? [] : [note()]),
       ...searchFacts(searched, campaign, context.isVerbose),
       ...sweepFacts(sweep),
       ...realFacts(real),

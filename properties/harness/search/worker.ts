@@ -2,7 +2,7 @@
 import { type Judging, judging, quiescence } from "#harness/options/checks.ts"
 import { loadCorpus, saveEntry } from "#harness/search/corpus-directory.ts"
 import { Writer } from "#harness/search/results.ts"
-import { asWorker, type Controls, type Plan, type Worker } from "#harness/search/workers.ts"
+import type { Controls, Plan, Worker } from "#harness/search/workers.ts"
 import { wholeCorpus } from "#harness/generate/corpus.ts"
 import type { RunInput } from "#harness/generate/run-input.ts"
 import { campaign } from "#harness/search/campaign.ts"
@@ -10,22 +10,18 @@ import { nameOf, type Ran } from "#harness/search/tally.ts"
 import { partsOf } from "#harness/bugs/catalogue.ts"
 import { loadChoice } from "#harness/options/user-properties.ts"
 import type { Property } from "#properties/framework/property.ts"
-import type { LoadSearcher, Searcher } from "#harness/search/guided/task.ts"
+import type { Source } from "#harness/search/trial.ts"
 import { soughtIn } from "#harness/search/guided/plan.ts"
 import type { CaseCounts } from "#harness/checks/cases.ts"
 import type { Options } from "#harness/run.ts"
 import type { Choice } from "#harness/checks/selection.ts"
 
 /** What only a worker in the same process can get. */
-interface Given {
-  /** A workload to run instead of generated inputs. */
-  readonly input?: RunInput | undefined
-  /** The same, for several runs. */
+export interface Given {
+  /** Inputs to run instead of generated ones, such as a recorded workload. */
   readonly inputs?: Iterable<RunInput> | undefined
   /** Takes the place of the plan's selection. */
   readonly choice?: Choice
-  /** A plan with a search needs it. */
-  readonly searcher?: Searcher | undefined
 }
 
 const shareOf = (runs: number, { every, first }: Worker): number => Math.max(0, Math.ceil((runs - first) / every))
@@ -44,10 +40,10 @@ const searchOptions = ({ options: { judge, ...options }, selection }: Judging, c
   }
 }
 
-export const work = async (
-  plan: Plan, worker: Worker, controls: Controls,
-  { choice: given, input, inputs = input && [input], searcher }: Given = {}
-): Promise<void> => {
+/** First those of the guided search for the selected properties, if the plan has one, and then the campaign's. */
+export async function* trialsOf(
+  plan: Plan, worker: Worker, controls: Controls, { choice: given, inputs }: Given = {}
+): Source<void> {
   const { lastRun, report, signal } = controls
   const { about, bug, kubernetes, minutes, runs, search, seed, selected, selfCheck } = plan
   const choice = given ?? await loadChoice(selected ?? {})
@@ -83,7 +79,9 @@ export const work = async (
     each(ran, cases)
   }
   if (search !== undefined) {
-    writer.addSearch(await searcher!.search({
+    // It takes a moment to load, and most campaigns have none.
+    const { guidedSearch } = await import("#harness/search/guided.ts")
+    writer.addSearch(yield* guidedSearch({
       ...search, plan, worker, controls, each: eachOfSearch, isViolatedElsewhere,
       options: searchOptions(generated, choice),
       runs: search.runs && shareOf(search.runs, worker), wall_ms: search.minutes && timeLeft_ms(plan, search.minutes)
@@ -96,7 +94,7 @@ export const work = async (
   if (isSearchAlone && (runs === undefined || !generated.options.properties.some(isStanding))) {
     return writer.end({ isAborted: signal.aborted, unfinished: [] })
   }
-  writer.end(await campaign({
+  writer.end(yield* campaign({
     ...standing(generated.options), ...worker, seed, signal, hasComponentRuns: true, selfCheck, lastRun,
     targets: writer.targets,
     // A planted bug's runs depend on their index alone, so any number of workers finds it in the same run.
@@ -113,10 +111,4 @@ export const work = async (
     progress: ({ virtual_ms }) => report({ type: "progress", virtual_ms: searched_ms + virtual_ms }),
     each
   }))
-}
-
-/** `task` is the value of --worker. */
-export const actAsWorker = (task: string, loadSearcher: LoadSearcher): Promise<void> => {
-  const { plan, worker } = JSON.parse(task) as { readonly plan: Plan; readonly worker: Worker }
-  return asWorker(async (controls) => work(plan, worker, controls, { searcher: plan.search && await loadSearcher() }))
 }

@@ -1,6 +1,6 @@
 /** A machine fails permanently in the core phase. Its pods must run elsewhere, or a property is violated. */
 import { describe, expect, it } from "vitest"
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import type { RunInput } from "#harness/generate/run-input.ts"
 import { run } from "#harness/run.ts"
 import { properties } from "#properties/kubernetes/cluster/machine-loss.ts"

@@ -19,6 +19,7 @@ import { orphanFinalizerRemoved } from "#properties/kubernetes/controllers/job/o
 import { eventually, type Invariants, type Property, sharing, sometimes } from "#properties/framework/property.ts"
 import { allowed, type Conditions, prompt, settled } from "#properties/framework/specification/checks.ts"
 import { guarantee } from "#properties/framework/specification/guarantee.ts"
+import { toCreation } from "#properties/framework/obstacles/creation.ts"
 
 const hasOutcome = (_: Job, write: Write): boolean =>
   write.type === "status.written" && recordedOutcome(write.owner) !== undefined
@@ -193,6 +194,7 @@ const missingPodsCreated = guarantee({
   },
   write: "pod.created",
   step: "creation",
+  unless: toCreation,
   from_ms: nextCreation_ms,
   within_ms: 60_000
 })

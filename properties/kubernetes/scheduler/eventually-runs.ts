@@ -1,23 +1,10 @@
-/** Every pod is eventually scheduled and runs, and the scheduler does its part of that promptly. Invariant 68. */
+/** The scheduler binds a pod promptly, and a bound pod runs. eventually-scheduled.ts has the guarantee itself. */
 import { nodeOf } from "#model/scheduler/fit.ts"
-import { isPending } from "#model/scheduler/view.ts"
-import { sync_ms } from "#properties/framework/history/bounds.ts"
 import { type Eventually, type LeadsTo, needing } from "#properties/framework/property.ts"
 import { scheduler } from "#properties/kubernetes/scheduler/component.ts"
 import { prompt, settled } from "#properties/framework/specification/checks.ts"
-import { guarantee, guaranteeAfterFaults } from "#properties/framework/specification/guarantee.ts"
+import { guaranteeAfterFaults } from "#properties/framework/specification/guarantee.ts"
 import { Waits, whileBlocked } from "#properties/kubernetes/kubelet/waits.ts"
-
-export const podIsScheduled: LeadsTo = guarantee({
-  id: "scheduler.feasible-pod-scheduled",
-  says: "every pod without PVCs that fits on a node is eventually scheduled",
-  invariants: [68],
-  by: scheduler,
-  lacks: ({ pod }) => isPending(pod) ? "it has no node" : undefined,
-  write: "pod.bound",
-  step: "scheduling",
-  within_ms: sync_ms
-})
 
 export const bindsPromptly: LeadsTo = prompt(scheduler, {
   id: "scheduler.binds-promptly",

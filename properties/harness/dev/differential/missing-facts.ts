@@ -1,5 +1,5 @@
 /** Finds the facts of real runs that the simulator does not show. */
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import { Facts, isPair } from "#harness/dev/differential/facts.ts"
 import type { RealFacts } from "#harness/dev/differential/real-facts.ts"
 import { Run } from "#harness/run.ts"

@@ -3,7 +3,7 @@
  * A violation counts only if its input holds without the bug. Several processes can share a search, as the workers of a
  * campaign do.
  */
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import { generateRun } from "#harness/generate.ts"
 import { campaign, type CampaignOptions } from "#harness/search/campaign.ts"
 import { nameOf, type Ran } from "#harness/search/tally.ts"
@@ -13,6 +13,7 @@ import { reduce } from "#harness/shrink/counterexample.ts"
 import type { Weights } from "#harness/generate/swarm.ts"
 import type { RunInput } from "#harness/generate/run-input.ts"
 import { stopwatch } from "#harness/dev/strength/stopwatch.ts"
+import { playAll } from "#harness/check.ts"
 
 /** The index of the first run and the step to the next. */
 export interface Share {
@@ -107,11 +108,11 @@ export const search = async (bug: Bug, plan: SearchPlan): Promise<Search> => {
     if (named !== undefined || found === undefined) found = detection
   }
   if (hasTime()) {
-    await campaign({ ...options, runs: Infinity, signal: stop.signal, progress: hasTime, each: (ran) => {
+    await playAll(campaign({ ...options, runs: Infinity, signal: stop.signal, progress: hasTime, each: (ran) => {
       runs++
       if (ran.broken !== undefined) examine(ran, ran.input!, ran.broken)
       hasTime()
-    } })
+    } }))
   }
   return { found, sideEffect, alarms: falseAlarms, runs, seconds: seconds() }
 }

@@ -4,7 +4,7 @@
  */
 import { Effect } from "effect"
 import { expect, it } from "vitest"
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import * as informer from "#impl/informer.ts"
 import { Process } from "#impl/ports.ts"
 import { NodeNetwork } from "#impl/ports/node-network.ts"

@@ -1,8 +1,8 @@
 /** plimsoll merge: joins the shards of one campaign into one report. */
 import type { MergeFlags } from "#harness/modes/campaign/flags.ts"
-import { campaignReport } from "#harness/search/report.ts"
+import { shrinkAndReport } from "#harness/check.ts"
 import { read } from "#harness/search/results.ts"
-import type { LoadSearcher } from "#harness/search/guided/task.ts"
+import { onRecordings } from "#harness/search/known-defects/report.ts"
 import { usersIn } from "#harness/search/guided/plan.ts"
 import { judging } from "#harness/options/checks.ts"
 import type { ModeContext } from "#harness/options/mode.ts"
@@ -12,8 +12,7 @@ import type { Report } from "#harness/report/report.ts"
 
 export const mergeShards = async (
   { directories, properties, shrinkSeconds, waive }: MergeFlags,
-  context: ModeContext,
-  loadSearcher: LoadSearcher
+  context: ModeContext
 ): Promise<Report> => {
   const campaign = read(directories)
   probeDirectory(context.out.path)
@@ -21,8 +20,8 @@ export const mergeShards = async (
     throw new BadInput({ message: `give --properties ${campaign.selected.properties}, as the campaign had it` })
   }
   const choice = await loadChoice({ ...campaign.selected, properties })
-  const searcher = campaign.searches?.length ? await loadSearcher() : undefined
   const own = usersIn(judging(undefined, choice).selection)
   const task = { properties: own, module: properties, kubernetes: campaign.kubernetes, waived: waive }
-  return campaignReport(campaign, { shrinkSeconds, choice, searcher, recorded: searcher?.onRecordings(task) }, context)
+  const recorded = campaign.searches?.length ? onRecordings(task) : undefined
+  return shrinkAndReport(campaign, { shrinkSeconds, choice, recorded }, context)
 }

@@ -1,18 +1,11 @@
 /** plimsoll check: plans a campaign on the simulated cluster, and runs its workers. */
 import { availableParallelism } from "node:os"
 import { releaseOf } from "#model/kinds/releases.ts"
-import { plannedRuns } from "#harness/search/campaign.ts"
-import { wholeCorpus } from "#harness/generate/corpus.ts"
-import type { RunInput } from "#harness/generate/run-input.ts"
 import { corpusNote, loadCorpus, openCorpus } from "#harness/search/corpus-directory.ts"
 import type { CampaignFlags, PlanFlags, WorkloadFlags } from "#harness/modes/campaign/flags.ts"
-import { CampaignProgress } from "#harness/search/progress.ts"
-import { campaignReport } from "#harness/search/report.ts"
-import { type Campaign, clear, readShares } from "#harness/search/results.ts"
-import type { LoadSearcher, Searcher } from "#harness/search/guided/task.ts"
+import { check } from "#harness/check.ts"
 import { type SearchPlan, searchPlanOf, soughtIn, usersIn } from "#harness/search/guided/plan.ts"
-import { work } from "#harness/search/worker.ts"
-import { type Plan, type Report as WorkerMessage, runWorkers, type Worker } from "#harness/search/workers.ts"
+import type { Plan, Worker } from "#harness/search/workers.ts"
 import { workloadOf } from "#harness/modes/campaign/workload.ts"
 import { assumedIn } from "#harness/options/assumptions.ts"
 import { judging } from "#harness/options/checks.ts"
@@ -22,12 +15,13 @@ import { loadChoice } from "#harness/options/user-properties.ts"
 import type { Choice } from "#harness/checks/selection.ts"
 import { checkExpectationsFile } from "#harness/files/expectations.ts"
 import { shardOf } from "#harness/options/shard.ts"
-import { BadInput, probeDirectory } from "#harness/report/outcome.ts"
+import { BadInput } from "#harness/report/outcome.ts"
 import { warn } from "#harness/report/output-directory.ts"
 import type { Report } from "#harness/report/report.ts"
 import type { Bug } from "#harness/bugs/bug.ts"
 import { bugs } from "#harness/bugs/catalogue.ts"
 import { releaseInFlag } from "#harness/options/kubernetes-flag.ts"
+import type { Fact } from "#traces/page-data/campaign.ts"
 
 const defaultRuns = 10
 const defaultBugMinutes = 5
@@ -86,36 +80,6 @@ const choiceOf = async (plan: Plan): Promise<Choice> => {
   return choice
 }
 
-/** Undefined if only time limits the campaign, or if a search may end early. */
-const totalRuns = ({ corpus, examples, runs, search }: Plan, workers: ReadonlyArray<Worker>): number | undefined => {
-  if (runs === undefined || search !== undefined) return undefined
-  const entries = examples ? wholeCorpus(runs).length : 0
-  return workers.reduce((sum, worker) => sum + plannedRuns(worker, runs, entries, corpus !== undefined), 0)
-}
-
-const runCampaign = async (
-  plan: Plan,
-  workers: ReadonlyArray<Worker>,
-  { signal }: ModeContext,
-  given: { readonly input?: RunInput; readonly searcher?: Searcher | undefined }
-): Promise<Campaign> => {
-  probeDirectory(plan.out)
-  clear(plan.out, workers)
-  const progress = new CampaignProgress(plan, totalRuns(plan, workers))
-  const unwritten = new Map<Worker, string>()
-  const onMessage = (message: WorkerMessage, worker: Worker): void => {
-    if (message.type !== "unwritten") return progress.add(message, worker)
-    if (!unwritten.has(worker)) warn(message.problem)
-    unwritten.set(worker, (unwritten.get(worker) ?? "") + message.line)
-  }
-  const controls = { signal, lastRun: () => progress.lastRun }
-  let failedWorkers = 0
-  if (workers.length > 1) failedWorkers = await runWorkers(plan, workers, controls, onMessage)
-  else await work(plan, workers[0]!, { ...controls, report: (message) => onMessage(message, workers[0]!) }, given)
-  progress.clear()
-  return readShares(plan, workers, { failedWorkers, isStopped: signal.aborted, unwritten })
-}
-
 const limitsOf = ({ bug, minutes, runs }: CampaignFlags): Pick<Plan, "minutes" | "runs"> => {
   if (runs !== undefined || minutes !== undefined) return { runs, minutes }
   return bug === undefined ? { runs: defaultRuns, minutes } : { runs, minutes: defaultBugMinutes }
@@ -129,11 +93,7 @@ const searchFor = (flags: CampaignFlags, choice: Choice): SearchPlan | undefined
   return searchPlanOf(flags.only.length > 0 && flags.corpus === undefined, flags)
 }
 
-export const checkCampaign = async (
-  flags: CampaignFlags,
-  context: ModeContext,
-  loadSearcher: LoadSearcher
-): Promise<Report> => {
+export const checkCampaign = async (flags: CampaignFlags, context: ModeContext): Promise<Report> => {
   if (flags.corpus !== undefined && flags.bug !== undefined) {
     throw new BadInput({ message: "--corpus and --bug cannot be combined" })
   }
@@ -157,7 +117,6 @@ export const checkCampaign = async (
   const workers = workersOf(plan, flags.shard, flags.jobs ?? availableParallelism())
   const choice = await choiceOf(plan)
   const search = searchFor(flags, choice)
-  const searcher = search && (await loadSearcher())
   const own = search === undefined ? [] : usersIn(judging(undefined, choice).selection)
   if (own.length === 0 && (flags.onKubernetes || flags.waive.length > 0)) {
     const flag = flags.onKubernetes ? "--on-kubernetes" : "--waive"
@@ -166,9 +125,11 @@ export const checkCampaign = async (
     })
   }
   const task = { properties: own, module: flags.properties, kubernetes: plan.kubernetes, waived: flags.waive }
-  const recorded = searcher?.onRecordings(task)
+  const recorded = search && (await import("#harness/search/known-defects/report.ts")).onRecordings(task)
   const building_ms = performance.now()
-  const real = flags.onKubernetes ? await searcher!.realComponents(context) : undefined
+  const real = flags.onKubernetes
+    ? await (await import("#harness/external/confirm/confirm.ts")).kubernetesFor(context)
+    : undefined
   if (
     real !== undefined &&
     plan.kubernetes !== undefined &&
@@ -181,16 +142,15 @@ export const checkCampaign = async (
   const refuted = recorded?.refuted ?? []
   const ended = flags.failFast && refuted.length > 0 && { runs: 0, examples: false }
   const planned = { ...plan, began_ms, ...ended, search: search && { ...search, ...ended, refuted, real } }
-  const campaign = await runCampaign(planned, workers, context, { searcher })
-  const note = corpus && (["Corpus", corpusNote(corpus, loaded)] as const)
+  const note = corpus && ((): Fact => ["Corpus", corpusNote(corpus, loaded)])
   const shrinkSeconds = flags.shrinkSeconds ?? defaultShrinkSeconds[real === undefined ? "simulated" : "real"]
-  return campaignReport(campaign, { shrinkSeconds, choice, note, searcher, recorded }, context)
+  return check(planned, workers, { shrinkSeconds, choice, note, recorded }, context)
 }
 
 export const checkWorkload = async (flags: WorkloadFlags, context: ModeContext): Promise<Report> => {
   const plan = basePlan(flags, context)
   const { input, note, reductions } = await workloadOf(flags, plan.seed)
   const choice = await choiceOf(plan)
-  const campaign = await runCampaign(plan, workersOf(plan, flags.shard, 1), context, { input })
-  return campaignReport(campaign, { shrinkSeconds: flags.shrinkSeconds, choice, note, reductions }, context)
+  const options = { inputs: [input], shrinkSeconds: flags.shrinkSeconds, choice, note: () => note, reductions }
+  return check(plan, workersOf(plan, flags.shard, 1), options, context)
 }

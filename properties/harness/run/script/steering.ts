@@ -5,7 +5,7 @@
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import type { Slot } from "#impl/controllers/daemon-set/changes.ts"
 import { victims } from "#impl/controllers/replica-set/ranking.ts"
 import type { Request, ServerFrame } from "#impl/ports/api.ts"

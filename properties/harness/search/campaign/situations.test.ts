@@ -6,6 +6,7 @@ import { judging } from "#harness/options/checks.ts"
 import { run } from "#harness/run.ts"
 import { allCases, situationInput } from "#harness/suite/situations.ts"
 import { sampleOf } from "#properties/testing/sample.ts"
+import { playAll } from "#harness/check.ts"
 
 const idsOf = (runs) => runs.flat().map(({ id }) => id)
 const all = situationOrder({ seed: 1 })
@@ -30,7 +31,7 @@ it("puts the situations about the topic first", () => {
 it("a short campaign plays written and varied situations", async () => {
   const parts = new Set()
   const each = ({ component }) => void parts.add(component)
-  await campaign({ properties: [], followsEarlierRuns: true, hasComponentRuns: true, seed: 1, runs: 8, each })
+  await playAll(campaign({ properties: [], followsEarlierRuns: true, hasComponentRuns: true, seed: 1, runs: 8, each }))
   expect([...parts]).toEqual(expect.arrayContaining(["situations", "varied situations"]))
 })
 
@@ -45,7 +46,7 @@ it("a campaign checks a user's property in situations", async () => {
   const parts = []
   const each = ({ broken, component }) => void (broken && parts.push(component))
   const options = { properties: [own], followsEarlierRuns: true, hasComponentRuns: true }
-  await campaign({ ...options, seed: 1, runs: 4, each })
+  await playAll(campaign({ ...options, seed: 1, runs: 4, each }))
   expect(parts).toContain("situations")
 })
 

@@ -1,14 +1,8 @@
-/**
- * What a campaign needs of the search for counterexamples. The search is in harness/falsify/. It generates scenarios,
- * so it lies above this folder, and a caller passes it in.
- */
+/** What a campaign gives to the guided search, and to the check on the recordings of known defects. */
 import type { Property } from "#properties/framework/property.ts"
-import type { Counterexample } from "#harness/counterexample/finding.ts"
-import type { Campaign } from "#harness/search/results.ts"
 import type { SearchPlan } from "#harness/search/guided/plan.ts"
-import type { SearchTotals } from "#harness/search/results/search-totals.ts"
 import type { Controls, Plan, Worker } from "#harness/search/workers.ts"
-import type { Failed, Ran } from "#harness/search/tally.ts"
+import type { Ran } from "#harness/search/tally.ts"
 import type { CaseCounts } from "#harness/checks/cases.ts"
 import type { ModeContext } from "#harness/options/mode.ts"
 import type { Report } from "#harness/report/report.ts"
@@ -41,22 +35,3 @@ export interface RecordedDefects {
   readonly refuted: ReadonlyArray<string>
   readonly addTo: (report: Report, context: ModeContext) => Report
 }
-
-export interface Searcher {
-  /** Throws BadInput. */
-  readonly onRecordings: (task: RecordingsTask) => RecordedDefects
-  /** Builds the real components. Rejects with BadInput. */
-  readonly realComponents: (context: ModeContext) => Promise<NonNullable<SearchPlan["real"]>>
-  readonly search: (task: SearchTask) => Promise<SearchTotals>
-  /** Shrinks a violation of a user's property, and writes its files. */
-  readonly counterexampleOf: (
-    failed: Failed,
-    campaign: Campaign,
-    options: Options,
-    budget_ms: number,
-    context: ModeContext
-  ) => Promise<Counterexample>
-}
-
-/** The search takes a moment to load, and most campaigns have none. */
-export type LoadSearcher = () => Promise<Searcher>

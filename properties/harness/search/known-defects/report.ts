@@ -4,7 +4,7 @@ import { Struct } from "effect"
 import { knownReleases } from "#model/kinds/releases.ts"
 import { isInRelease, type KnownDefect } from "#properties/framework/property/known-defect.ts"
 import { campaignFinding, sizeOf } from "#harness/counterexample/finding.ts"
-import type { RecordingsTask, Searcher } from "#harness/search/guided/task.ts"
+import type { RecordedDefects, RecordingsTask } from "#harness/search/guided/task.ts"
 import { plural } from "#harness/counts.ts"
 import { headerOf } from "#harness/options/checks.ts"
 import type { ModeContext } from "#harness/options/mode.ts"
@@ -157,7 +157,8 @@ const withRecordings = (
   }
 }
 
-export const onRecordings: Searcher["onRecordings"] = (task) => {
+/** Throws BadInput. */
+export const onRecordings = (task: RecordingsTask): RecordedDefects => {
   const checked = checkRecordings(task)
   const refuted = checked.refutations.filter(({ isSimulated, witnesses }) => !isSimulated && witnesses.length > 0)
   return {

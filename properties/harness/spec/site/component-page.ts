@@ -1,12 +1,11 @@
 /** The page of a component. */
 import type { ComponentSpec, DecisionSpec, EventSpec, LimitSpec, PropertySpec } from "#harness/spec/shape.ts"
-import { chartSection, headerFacts } from "#harness/spec/site/chart-section.ts"
+import { chartSection, headerFacts, termTable } from "#harness/spec/site/chart-section.ts"
 import { limitsOf } from "#harness/spec/site/conditions.ts"
 import { rulesSection, statechartSection } from "#harness/spec/site/decision-section.ts"
 import { defectTable, exemptionTable } from "#harness/spec/site/exemption-sections.ts"
 import { framed, permalink, type Section, type Topic, topicsOf } from "#harness/spec/site/frame.ts"
 import { guideSections, stepsSections } from "#harness/spec/site/guide-section.ts"
-import { programsSections } from "#harness/spec/site/programs-section.ts"
 import { serverCasesSections } from "#harness/spec/site/server-cases.ts"
 import { stepCasesSections } from "#harness/spec/site/steps-section.ts"
 import { invariantTable } from "#harness/spec/site/invariants-page.ts"
@@ -14,6 +13,19 @@ import { anchors, dataFiles, hasTopicPages, type Links, pageOf, shortName } from
 import {
   bullets, type Content, facts, html, joined, type Markup, prose, related, sentence, table
 } from "#harness/spec/site/markup.ts"
+import { chartOfPrograms, componentOfPrograms } from "#harness/spec/programs.ts"
+
+/** The section about the programs of simulated containers. */
+const programsSections = (links: Links, component: string): ReadonlyArray<Section> => {
+  if (component !== componentOfPrograms) return []
+  const opening = html`<p>
+    A simulated container runs no image. It follows a <i>program</i>, which is data in the event
+    ${links.event("container.created")}. The guards of ${links.chart(chartOfPrograms)} compare each exit with that
+    program, in these terms.
+  </p>`
+  const body = [opening, termTable(links, links.catalogue.charts.get(chartOfPrograms)!)]
+  return [{ id: "programs", title: "Simulated programs", body }]
+}
 
 /** The page of the component that defines an event lists all its uses, and any other page lists its own. */
 const eventRow = (links: Links, component: string, event: EventSpec): Markup => {

@@ -10,6 +10,7 @@ import type { Invariants, Property } from "#properties/framework/property.ts"
 import { allowed, type Conditions, prompt, settled } from "#properties/framework/specification/checks.ts"
 import type { Component } from "#properties/framework/specification/component.ts"
 import { guarantee } from "#properties/framework/specification/guarantee.ts"
+import { toCreation } from "#properties/framework/obstacles/creation.ts"
 
 type Controller = Component<View, Write>
 
@@ -105,6 +106,7 @@ export const checksOf = (prefix: string, controller: Controller): ReadonlyArray<
       },
       write: "pod.created",
       step: "creation",
+      unless: toCreation,
       within_ms: 60_000
     }),
     settled(controller, {

@@ -9,6 +9,7 @@ import { judging } from "#harness/options/checks.ts"
 import type { Options } from "#harness/run.ts"
 import type { RunInput } from "#harness/generate/run-input.ts"
 import { stopwatch } from "#harness/dev/strength/stopwatch.ts"
+import { playAll } from "#harness/check.ts"
 
 export interface HealthyRun {
   readonly name: string
@@ -54,30 +55,32 @@ export const playCampaign = async ({ length_s, seed }: Plan, examiners: Readonly
   const stop = new AbortController()
   let used_s = 0
   let sinceLastRun = stopwatch()
-  await campaign({
-    ...options,
-    seed,
-    runs: Infinity,
-    signal: stop.signal,
-    hasComponentRuns: true,
-    followsEarlierRuns: true,
-    examples: { all: wholeCorpus(), options },
-    repeat: (ran, again) => {
-      const run_s = sinceLastRun()
-      used_s += run_s
-      if (used_s >= length_s) stop.abort()
-      const part = ran.component ?? ran.kind
-      const total = (played.parts[part] ??= { runs: 0, used_s: 0 })
-      total.runs++
-      total.used_s += run_s
-      const name = nameOf(ran)
-      const violated = ran.broken?.id
-      if (violated !== undefined) played.alarms.push({ name, violated, input: ran.input! })
-      const run = { name, part, events: ran.lines, violated, used_s, progress: Math.min(1, used_s / length_s), again }
-      for (const examiner of examiners) examiner.examine(run)
-      sinceLastRun = stopwatch()
-    }
-  })
+  await playAll(
+    campaign({
+      ...options,
+      seed,
+      runs: Infinity,
+      signal: stop.signal,
+      hasComponentRuns: true,
+      followsEarlierRuns: true,
+      examples: { all: wholeCorpus(), options },
+      repeat: (ran, again) => {
+        const run_s = sinceLastRun()
+        used_s += run_s
+        if (used_s >= length_s) stop.abort()
+        const part = ran.component ?? ran.kind
+        const total = (played.parts[part] ??= { runs: 0, used_s: 0 })
+        total.runs++
+        total.used_s += run_s
+        const name = nameOf(ran)
+        const violated = ran.broken?.id
+        if (violated !== undefined) played.alarms.push({ name, violated, input: ran.input! })
+        const run = { name, part, events: ran.lines, violated, used_s, progress: Math.min(1, used_s / length_s), again }
+        for (const examiner of examiners) examiner.examine(run)
+        sinceLastRun = stopwatch()
+      }
+    })
+  )
   return played
 }
 

@@ -1,6 +1,6 @@
 /** The functions that the cluster has at those override points which probes observe. */
 import * as apiServer from "#impl/api-server/parts.ts"
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import * as containerRuntime from "#impl/container-runtime.ts"
 import * as controller from "#impl/controller.ts"
 import * as attachDetach from "#impl/controllers/attach-detach.ts"

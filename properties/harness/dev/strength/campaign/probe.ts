@@ -2,7 +2,7 @@
  * A probe observes a healthy run, and fires if its planted bug could change what the cluster does. Only such a run has
  * to be repeated with the bug. A probe that fires too often costs time. One that fires too rarely hides a finding.
  */
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import type { Line } from "#model/events.ts"
 import { equal } from "#model/objects/equality.ts"
 import { healthyParts } from "#harness/dev/strength/campaign/healthy-parts.ts"

@@ -1,5 +1,5 @@
 /** A near miss is the wrong behaviour that is closest to what an allowance accepts. The check must still report it. */
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import type { Component } from "#properties/framework/history/clients.ts"
 import { decodeRunInput, type RunInput } from "#harness/generate/run-input.ts"
 

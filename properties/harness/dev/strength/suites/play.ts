@@ -1,6 +1,6 @@
 /** Plays one run of a suite on the simulator, and notes what the component writes. */
 import { createHash } from "node:crypto"
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import type { Line } from "#model/events.ts"
 import { hotLoops } from "#properties/kubernetes/cluster/hot-loops.ts"
 import { checksFromOutside } from "#harness/dev/strength/simulated-suite.ts"

@@ -15,7 +15,6 @@ import {
   withGeneratedNames,
   withNewUids
 } from "#harness/model-check/explore/composition/generated-names.ts"
-import { renumbering } from "#harness/model-check/explore/composition/late-generations.ts"
 import type { Memoization } from "#harness/model-check/explore/composition/memoization.ts"
 import * as memory from "#harness/model-check/explore/composition/memories.ts"
 import { keyOfNumbers, type Pool } from "#harness/model-check/explore/composition/pool.ts"
@@ -31,6 +30,23 @@ import {
 } from "#harness/model-check/explore/composition/tables.ts"
 import { forEachView, isStale } from "#harness/model-check/explore/composition/views.ts"
 import { isWait, type UserCode, WakeUpRules } from "#harness/model-check/explore/composition/wake-ups.ts"
+import { lateGenerations } from "#model/composition/whole-cluster/api-server.ts"
+
+/**
+ * Keeps the number of states finite although a spec changes for ever. After an object's first few generations, the
+ * search counts on from the large number L = `lateGenerations`, so it can find these values in any object or memory.
+ * It renumbers them without gaps: a state that mentions only L + 3 and L + 5 becomes one with L and L + 1. That keeps
+ * their order, which is all that a controller compares.
+ */
+const anyLate = new RegExp(`(?<!\\d)${`${lateGenerations}`.slice(0, -3)}\\d{3}(?!\\d)`, "g")
+
+/** Returns the function that renumbers each of the values, or undefined if their numbers are consecutive. */
+const renumbering = (values: ReadonlyArray<object>): (<Value extends object>(value: Value) => Value) | undefined => {
+  const mentioned = [...new Set(JSON.stringify(values).match(anyLate))].toSorted()
+  if (mentioned.every((text, rank) => Number(text) === lateGenerations + rank)) return undefined
+  const renumbered = (text: string): string => `${lateGenerations + mentioned.indexOf(text)}`
+  return (value) => JSON.parse(JSON.stringify(value).replace(anyLate, renumbered))
+}
 
 export interface State {
   /** The stored objects, and the earlier versions that a cache may still show. */

@@ -4,7 +4,7 @@
  */
 import { Effect } from "effect"
 import { type Client, layer } from "#impl/client.ts"
-import type { Parts } from "#impl/cluster.ts"
+import type { Parts } from "#impl/cluster/options.ts"
 import type { World } from "#impl/sim/world.ts"
 import { isCustomKind, type Stored } from "#model/composition/requests.ts"
 import type { Change, Moment, RuleScope } from "#model/composition/scope.ts"

@@ -1,10 +1,13 @@
-/** Why a pending pod may stay without a node. */
+/**
+ * Every pod is eventually scheduled, unless something outside the scheduler prevents that. The deadline counts only the
+ * time in which the scheduler was able to work.
+ */
 import { hasClaims } from "#model/controllers/volume-protection.ts"
 import { hasDeviceClaims } from "#model/objects/devices.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { nodeFor } from "#model/scheduler/due.ts"
 import { hasDefaultScheduler } from "#model/scheduler/fit.ts"
-import { isGated } from "#model/scheduler/view.ts"
+import { isGated, isPending } from "#model/scheduler/view.ts"
 import { firstUncovered } from "#properties/framework/obstacles/coverage.ts"
 import {
   inventoryResources,
@@ -14,6 +17,11 @@ import {
 } from "#properties/framework/obstacles/devices.ts"
 import type { Obstacle } from "#properties/framework/obstacles/obstacle.ts"
 import { CommittedCluster } from "#properties/framework/obstacles/committed-cluster.ts"
+import { feasiblePodIsRetried } from "#model/invariants/scheduling.ts"
+import { sync_ms } from "#properties/framework/history/bounds.ts"
+import type { LeadsTo } from "#properties/framework/property.ts"
+import { guarantee } from "#properties/framework/specification/guarantee.ts"
+import { scheduler } from "#properties/kubernetes/scheduler/component.ts"
 
 const selectsNamespaces = ({ spec: { affinity } }: Pod): boolean =>
   [affinity?.podAffinity, affinity?.podAntiAffinity]
@@ -28,6 +36,7 @@ const inputsOfFilters = (pod: Pod): ReadonlyArray<string> => [
   ...(hasDeviceClaims(pod) ? inventoryResources : [])
 ]
 
+/** Why a pending pod may stay without a node. */
 export const toScheduling: ReadonlyArray<Obstacle<Pod>> = [
   { name: "other-scheduler", reason: "The pod names another scheduler.", applies: (pod) => !hasDefaultScheduler(pod) },
   {
@@ -62,3 +71,15 @@ export const toScheduling: ReadonlyArray<Obstacle<Pod>> = [
       nodeFor(history.part(CommittedCluster).viewOf(now, pod, changes)) === undefined
   }
 ]
+
+export const podIsScheduled: LeadsTo = guarantee({
+  id: "scheduler.feasible-pod-scheduled",
+  says: "every pod without PVCs that fits on a node is eventually scheduled",
+  invariants: [feasiblePodIsRetried],
+  by: scheduler,
+  lacks: ({ pod }) => (isPending(pod) ? "it has no node" : undefined),
+  write: "pod.bound",
+  step: "scheduling",
+  unless: toScheduling,
+  within_ms: sync_ms
+})
