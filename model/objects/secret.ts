@@ -1,7 +1,7 @@
 /**
  * The type and validation of a stored Secret. Source: kubernetes apis/core/v1 {defaults,conversion}.go (stringData is
  * written over data); apis/core/validation ValidateSecret, ValidateSecretUpdate, v1.36.
- * Deviates: The content of a Docker configuration in a Secret is not validated.
+ * Deviates: The error about an invalid Docker configuration does not have the words of Go's JSON parser.
  */
 import { type Causes, each, immutable, invalidValue, required, tooLong } from "#model/objects/causes.ts"
 import { bytesOf, data_max_bytes, dataKey, immutableData } from "#model/objects/config-map.ts"
@@ -36,14 +36,29 @@ const demanded: Readonly<Record<string, ReadonlyArray<string>>> = {
 }
 const accountAnnotation = "kubernetes.io/service-account.name"
 
+/** Go decodes it into a map, which also takes `null`. */
+const isDockerConfiguration = (base64: string): boolean => {
+  try {
+    const value: unknown = JSON.parse(atob(base64))
+    return typeof value === "object" && !Array.isArray(value)
+  } catch {
+    return false
+  }
+}
+
 const validateType = ({ data = {}, metadata: { annotations = {} }, type }: Secret): Causes => {
   if (type === "kubernetes.io/service-account-token") {
     return (annotations[accountAnnotation] ?? "") === "" ? [required(`metadata.annotations[${accountAnnotation}]`)] : []
   }
-  const lacks = (name: string): boolean => !Object.hasOwn(data, name)
+  const lacks = (name: string): boolean => !Object.hasOwn(data, name) || (name === "ssh-privatekey" && !data[name])
   const missing = type !== "kubernetes.io/basic-auth" ? (ownValue(demanded, type) ?? []).filter(lacks)
     : ["username", "password"].every(lacks) ? ["username", "password"] : []
-  return missing.map((name) => required(`data[${name}]`))
+  const malformed = (ownValue(demanded, type) ?? [])
+    .filter((name) => name.startsWith(".docker") && !lacks(name) && !isDockerConfiguration(data[name]!))
+  return [
+    ...missing.map((name) => required(`data[${name}]`)),
+    ...malformed.map((name) => invalidValue(`data[${name}]`, "<secret contents redacted>", "must be a JSON object"))
+  ]
 }
 
 export const validateSecret = (secret: Secret): Causes => {

@@ -106,7 +106,7 @@ class Builder {
     return {
       ...property,
       isUsers: true,
-      expectation: { kind: select.kind, source: this.#compiled.source },
+      expectation: { select, source: this.#compiled.source },
       mayConcern: (object) => isSelected(select, object),
       ...place && { source: { file: place[1]!, line: Number(place[2]) } },
       whyUnexercised: (history) => `${reason(history)} (${where})`,

@@ -63,6 +63,20 @@ const subPathVariable: Gap = {
     mounts.some(({ subPathExpr }) => !isUsableSubPath(expanded(subPathExpr ?? "", env ?? [])))
 }
 
+const mountOverRoot: Gap = {
+  decides: "start",
+  says: "A container starts with a volume over its whole file system",
+  unspecifiedFor: ["kubelet"],
+  when: (mounts: NonNullable<GivenContainer["volumeMounts"]>) => mounts.some(({ mountPath }) => mountPath === "/")
+}
+
+const nullInVariable: Gap = {
+  decides: "start",
+  says: "A container starts with a null character in a variable, which the container runtime refuses",
+  unspecifiedFor: ["kubelet"],
+  when: (value: string) => String(value).includes("\0")
+}
+
 type Limits = Readonly<Record<string, string | number | undefined>>
 
 const ephemeralStorage: Gap = {
@@ -72,12 +86,12 @@ const ephemeralStorage: Gap = {
   when: (limits: Limits) => limits["ephemeral-storage"] !== undefined
 }
 
-/** Such a limit lacks its unit, or has "m" for "Mi". */
+/** Such a limit mostly lacks its unit, or has a wrong one. */
 const tinyMemory: Gap = {
   decides: "start",
-  says: "A container starts with a memory limit below 100,000 bytes, which is too little for any process",
+  says: "A container starts with a memory limit below 4 MB, which is too little for the container runtime",
   unspecifiedFor: ["kubelet"],
-  when: ({ memory }: Limits) => /^[1-9]\d{0,4}m?$/.test(String(memory))
+  when: ({ memory }: Limits) => /^(?:[1-9]\d{0,5}m?|[1-9]\d{0,2}(?:k|Ki)|[1-3]Mi?)$/.test(String(memory))
 }
 
 /** Each DeviceClass is an extended resource with this prefix (ResourceDeviceClassPrefix; DRAExtendedResource). */
@@ -114,13 +128,13 @@ export const containerFields: Table = {
     restartPolicyRules: notModelled(ownRestarts),
     securityContext: modelled("api-server", "kubelet"),
     volumeDevices: notModelled(blockDevice),
-    volumeMounts: except(kubelet, subPathVariable)
+    volumeMounts: except(kubelet, subPathVariable, mountOverRoot)
   },
   ContainerPort: {
     ...each("containerPort name protocol", modelled("endpoint-slice")),
     ...each("hostIP hostPort", assuming(modelled("scheduler"), "No client calls a host port"))
   },
-  EnvVar: each("name value valueFrom", kubelet),
+  EnvVar: { ...each("name valueFrom", kubelet), value: except(kubelet, nullInVariable) },
   EnvVarSource: {
     ...each("configMapKeyRef secretKeyRef", kubelet),
     fieldRef: onlyForProgram,

@@ -42,6 +42,15 @@ const unsafeSysctl: Gap = {
     sysctls.some(({ name }) => !safeSysctls.has(name.replaceAll("/", ".")))
 }
 
+/** Each safe sysctl takes numbers or ranges of them. */
+const invalidSysctl: Gap = {
+  decides: "start",
+  says: "A pod starts with a sysctl whose value the kernel refuses",
+  unspecifiedFor: ["kubelet"],
+  when: (sysctls: ReadonlyArray<{ readonly name: string; readonly value: string }>) =>
+    sysctls.some(({ name, value }) => safeSysctls.has(name) && !/^[\d\s,-]*$/.test(value))
+}
+
 const otherSystem: Gap = {
   decides: "admission",
   says: "A kubelet admits a pod for another operating system",
@@ -228,7 +237,7 @@ export const podFields: Table = {
     runAsNonRoot: assuming(modelled("api-server", "kubelet"), "An image's own user is numeric, and is not root"),
     runAsUser: modelled("api-server", "kubelet"),
     supplementalGroupsPolicy: notModelled(runtimeFeature("Strict")),
-    sysctls: except(admission, unsafeSysctl)
+    sysctls: except(admission, unsafeSysctl, invalidSysctl)
   },
   AppArmorProfile: profile,
   SeccompProfile: profile

@@ -11,14 +11,20 @@ const ofEachContainer = (field: string): ReadonlyArray<Path> =>
     (list) => `status.${list}[].${field}`
   )
 
+/** Only the objects that a client has written have it. */
+const managedFields: Path = "metadata.managedFields"
+
 /** By kind. */
 export const unwrittenFields: ReadonlyMap<string, ReadonlyArray<Path>> = new Map([
+  ["EndpointSlice", [managedFields]],
+  ["Job", [managedFields]],
+  ["ReplicaSet", [managedFields]],
   /** Deviates: After a conflict of names, a simulated definition does not list its plural as accepted. */
   ["CustomResourceDefinition", ["status.acceptedNames.plural"]],
   /** Deviates: The container runtime reports no features, no handlers and no user of a container. */
-  ["Node", ["status.features", "status.runtimeHandlers"]],
+  ["Node", [managedFields, "status.features", "status.runtimeHandlers"]],
   /** As impl/kubelet/phase.ts says. */
-  ["Pod", ["status.allocatedResources", "status.resources", ...ofEachContainer("user")]],
+  ["Pod", [managedFields, "status.allocatedResources", "status.resources", ...ofEachContainer("user")]],
   /** As model/default-components.ts says of the controllers that write these. */
   ["ServiceCIDR", ["metadata.finalizers", "status.conditions"]],
   ["ValidatingAdmissionPolicy", ["status.typeChecking"]]

@@ -34,8 +34,12 @@ const unwrittenReasons: ReadonlySet<string> = new Set(
   ].flatMap((line) => line.split(" "))
 )
 
-/** Takes the code of a claim about Events. Returns why a simulated run cannot decide it. */
-export const unwrittenReasonIn = (code: string): string | undefined => {
-  const reason = code.match(/(?<=["'`])\w+(?=["'`])/g)?.find((word) => unwrittenReasons.has(word))
+/** Takes the words of a claim. Returns why a simulated run cannot decide it. */
+export const unwrittenReasonAmong = (words: ReadonlyArray<string>): string | undefined => {
+  const reason = words.find((word) => unwrittenReasons.has(word))
   return reason && `it names the Event ${reason}, which Kubernetes writes and Plimsoll does not`
 }
+
+/** The same for the code of a claim about Events. */
+export const unwrittenReasonIn = (code: string): string | undefined =>
+  unwrittenReasonAmong(code.match(/(?<=["'`])\w+(?=["'`])/g) ?? [])

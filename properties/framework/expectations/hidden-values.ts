@@ -12,8 +12,10 @@ export const readsData = (source: string): boolean => /\b(?:data|binaryData)\b/.
 export const readsEnv = (source: string): boolean =>
   /\benv\b/.test(source) && /\bvalue\b/.test(source.replace(/has\(\w+\.value\)/g, ""))
 
-/** A hash of `plimsoll record` or a stand-in, as text or in base64. */
-const replacedValue = /^(?:hmac-sha256:|stand-in-\d|aG1hYy1zaGEyNTY6|c3RhbmQtaW4t)/
+/** A hash of `plimsoll record` or a stand-in, as text or in base64. A copy of a Secret's value may be in a text. */
+export const replacedValue = /^(?:hmac-sha256:|aG1hYy1zaGEyNTY6)|stand-in-\d|c3RhbmQtaW4t/
+
+export const keepingFlags = "--keep-contents keeps the values, and --secret-values the copies of a Secret's"
 
 const hasReplacedValue = (value: unknown): boolean => {
   if (typeof value === "string") return replacedValue.test(value)
@@ -48,12 +50,12 @@ export const hiddenValueTest = (source: string): ((object: ApiObject) => string 
   const isOpen = readsAnyField.test(source)
   const fields = [
     ...(isOpen || readsData(source) ? ["data", "binaryData"] : []),
-    ...(readsEnv(source) || (isOpen && /\benv\b/.test(source)) ? ["spec"] : []),
+    ...(readsEnv(source) || /\b(?:args|command)\b/.test(source) || (isOpen && /\benv\b/.test(source)) ? ["spec"] : []),
     ...(/last-applied|annotations\[[a-z]/.test(source) ? ["metadata"] : [])
   ]
   return (object) => {
     if (object.kind === "Secret") return readsStandIn(source, object) ? secretReadText(object) : undefined
     if (!fields.some((field) => hasReplacedValue(Reflect.get(object, field)))) return undefined
-    return `it reads a hidden value of ${nameOf(object)}; --keep-contents keeps the values`
+    return `it reads a hidden value of ${nameOf(object)}; ${keepingFlags}`
   }
 }

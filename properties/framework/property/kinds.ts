@@ -8,6 +8,7 @@ import type { History } from "#properties/framework/history.ts"
 import type { ObjectRef, Referent } from "#properties/framework/object-ref.ts"
 import type { Traits } from "#properties/framework/property/traits.ts"
 import type { Mismatch, Violation } from "#properties/framework/property/violation.ts"
+import type { Selection } from "#model/events/expectation.ts"
 
 /** Numbers from the catalogue in model/invariants.ts; empty for a property that the catalogue does not list. */
 export type Invariants = ReadonlyArray<InvariantNumber>
@@ -47,7 +48,7 @@ export interface Named extends Traits {
   /** False if the property ignores this object, which a CronJob would create. A run then does not wait for it. */
   readonly mayConcern?: (object: ApiObject, history: History) => boolean
   /** For an expectation: the kind that it selects, and its CEL expression. */
-  readonly expectation?: { readonly kind: string; readonly source: string }
+  readonly expectation?: { readonly select: Selection; readonly source: string }
   /** Says why no case was checked, with the nearest existing name. */
   readonly whyUnexercised?: (history: History) => string
   /** Says why the cases that held do not decide the claim, if they do not. */

@@ -22,7 +22,7 @@ import { mayAffectNeeds } from "#harness/checks/users/families.ts"
 import { deadline_max_ms, healedLimit_ms, Rounds } from "#harness/checks/users/rounds.ts"
 import { Schedules } from "#harness/checks/users/schedules.ts"
 import { isPending, pendingTimers, type Timer } from "#harness/checks/users/timers.ts"
-import { omittedIn, whyUnwritten } from "#harness/checks/users/unwritten.ts"
+import { doubtAbout, omittedIn, whyUnwritten } from "#harness/checks/users/unwritten.ts"
 import type { Broken } from "#harness/checks/violation.ts"
 import type { RunInput } from "#harness/generate/run-input.ts"
 
@@ -100,7 +100,10 @@ export class UsersProperties {
     this.#history.unwritten = new Set(omittedIn(input).filter((resource) => resource !== "configmaps"))
     for (const monitor of this.#all.keys()) {
       const why = whyUnwritten(monitor.property, input)
+      const doubt = doubtAbout(monitor.property, input)
       if (why !== undefined) this.breaches.exclude(monitor, -1, why)
+      else if (doubt?.isRefutable === true) this.breaches.countNoCase(monitor, doubt.why)
+      else if (doubt !== undefined) this.breaches.exclude(monitor, -1, doubt.why)
     }
   }
 

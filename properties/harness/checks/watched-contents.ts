@@ -1,14 +1,11 @@
 /** Finds out whether a user's property reads a hash or a stand-in of a ConfigMap's or a variable's value. */
 import { Predicate } from "effect"
 import type { ApiObject } from "#model/kinds.ts"
-import { isStandIn } from "#properties/framework/expectations/hidden-values.ts"
+import { keepingFlags, replacedValue } from "#properties/framework/expectations/hidden-values.ts"
 import { withGetters } from "#harness/checks/watched-secrets.ts"
 import { withChildren } from "#harness/secrets/content-stand-ins.ts"
 
-/** A hash of `plimsoll record`, as text or in base64. */
-const hash = /^(?:hmac-sha256:|aG1hYy1zaGEyNTY6)/
-
-const isHidden = (value: unknown): boolean => typeof value === "string" && (hash.test(value) || isStandIn(value))
+const isHidden = (value: unknown): boolean => typeof value === "string" && replacedValue.test(value)
 
 /** These parts of an object are large, and have no hidden values. */
 const skipped: ReadonlySet<string> = new Set(["managedFields", "status"])
@@ -20,7 +17,7 @@ export class WatchedContents {
 
   /** `onRead` gets the reason why the reading property cannot be decided. */
   constructor(onRead: (why: string) => void) {
-    this.#onRead = () => onRead("it reads a hidden value of a ConfigMap or of env; --keep-contents keeps the values")
+    this.#onRead = () => onRead(`it reads a hidden value of a ConfigMap or of env; ${keepingFlags}`)
   }
 
   /** Returns the same object if it has no hidden value. A Secret has its own flag, and is watched separately. */
@@ -36,7 +33,7 @@ export class WatchedContents {
 
   #copy(value: object): object {
     const copy = withChildren(value, (child, key) => (skipped.has(key) ? child : this.#watched(child)))
-    const hasHidden = !Array.isArray(copy) && Object.values(copy).some(isHidden)
+    const hasHidden = Object.values(copy).some(isHidden)
     return hasHidden ? withGetters(copy, isHidden, this.#onRead) : copy
   }
 }

@@ -5,7 +5,7 @@ import { isInCallback } from "#harness/processes/stuck-callback.ts"
 
 /** A copy that calls `onRead` when a user's callback reads one of its hidden values. */
 export const withGetters = (values: object, isHidden: (value: unknown) => boolean, onRead: () => void): object => {
-  const copy = { ...values }
+  const copy = Array.isArray(values) ? [...values] : { ...values }
   for (const [key, value] of Object.entries(values)) {
     const get = (): unknown => {
       // Plimsoll itself reads whole objects, for example to convert them for CEL.

@@ -4,9 +4,14 @@ import { constants, gunzipSync } from "node:zlib"
 import { cannotRead, errorCode, nameOf } from "#harness/files/bad-input.ts"
 import { decodeText, isGzip } from "#harness/files/encoding.ts"
 import { inputLimits, overLimit } from "#harness/files/limits.ts"
+import { resolve } from "node:path"
 
 /** The text of each pipe, by path. It is cached because a pipe can be read only once. */
 const pipeCache = new Map<string, string>()
+const readPaths = new Set<string>()
+
+/** True if this process has read the file as input. */
+export const wasRead = (path: string): boolean => readPaths.has(resolve(path))
 
 /** The text of a pipe that `readText` has read already. */
 export const pipeText = (path: string): string | undefined => pipeCache.get(path)
@@ -55,6 +60,7 @@ const gunzip = (raw: Buffer, name: string): Buffer => {
 
 /** The text of a file, a pipe or `-`: decompressed, decoded, with "\n" line ends. Throws BadInput. */
 export const readText = (path: string): string => {
+  readPaths.add(resolve(path))
   const cached = pipeCache.get(path)
   if (cached !== undefined) return cached
   const name = nameOf(path)

@@ -14,6 +14,8 @@ import { sarifOf } from "#harness/report/sarif.ts"
 import { textOf } from "#harness/report/text.ts"
 import { writePage } from "#harness/report/write-pages.ts"
 import { knownSecrets } from "#harness/secrets/known-secrets.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { wasRead } from "#harness/files/text.ts"
 
 export interface PublishOptions extends Destinations {
   readonly json: boolean
@@ -53,7 +55,10 @@ export const publish = (result: Omit<Concluded, "conclusion">, options: PublishO
   let isComplete = true
   for (const { file, render } of reporters) {
     if (file === undefined) continue
-    const write = (): void => writeText(file, render(concluded), concluded.report.isPrivate)
+    const write = (): void => {
+      if (wasRead(file)) throw new BadInput({ message: `${file} is an input of this command; name another file` })
+      writeText(file, render(concluded), concluded.report.isPrivate)
+    }
     if (writtenIfPossible(file, write) === undefined) isComplete = false
   }
   const index = writeIndex(concluded, options)

@@ -54,8 +54,7 @@ export const truth: ResultType = {
 }
 export const checkResult: ResultType = {
   expected: "true, false, a message, a violation or an exemption",
-  accepts: (value) =>
-    ["boolean", "string", "undefined"].includes(typeof value) || isViolation(value) || isExemption(value)
+  accepts: (value) => ["boolean", "string"].includes(typeof value) || isViolation(value) || isExemption(value)
 }
 export const time: ResultType = {
   expected: "a number of milliseconds",

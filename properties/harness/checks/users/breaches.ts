@@ -86,6 +86,11 @@ export class Breaches {
     this.#new.push(monitor)
   }
 
+  /** The run can violate the property, but cannot show that it holds. */
+  countNoCase(monitor: Monitor, why: string): void {
+    this.#broken.set(monitor, { seq: Infinity, why })
+  }
+
   isBrokenAt(monitor: Monitor, seq: number): boolean {
     return seq >= (this.#broken.get(monitor)?.seq ?? Infinity)
   }

@@ -5,6 +5,7 @@ import { withoutComments } from "#properties/framework/property/callback-source.
 import { callbacksOf } from "#properties/framework/property/observation.ts"
 import { needsOf } from "#properties/framework/required-events.ts"
 import { type RunInput, type Topology, unwrittenIn } from "#harness/generate/run-input.ts"
+import { isUniversal, missingFrom } from "#properties/framework/expectations/partial-kinds.ts"
 
 export const codeOf = (property: Property): string => {
   const { check, while: premise } = callbacksOf(property) ?? { check: property.make }
@@ -19,12 +20,30 @@ export const hasOtherWriters = ({ customControllers, replaced }: Topology): bool
 export const omittedIn = ({ external, topology }: RunInput): ReturnType<typeof unwrittenIn> =>
   external !== undefined && topology.workers.length === 0 ? [] : unwrittenIn(topology)
 
+const hasProgram = ({ external, topology }: RunInput): boolean => external !== undefined || hasOtherWriters(topology)
+
 /** Returns why no run of this cluster can decide the property. */
 export const whyUnwritten = (property: Property, input: RunInput): string | undefined => {
   const read: ReadonlyArray<string> = [...needsOf(property), ...(property.optional ?? [])]
   const resource = omittedIn(input).find((one) => read.includes(one))
   if (resource !== undefined) return `the components of its runs did not write the ${resource} that Kubernetes does`
-  const hasProgram = input.external !== undefined || hasOtherWriters(input.topology)
-  const readsEvents = read.includes("events") || property.expectation?.kind === "Event"
-  return readsEvents && !hasProgram ? unwrittenReasonIn(codeOf(property)) : undefined
+  const readsEvents = read.includes("events") || property.expectation?.select.kind === "Event"
+  return readsEvents && !hasProgram(input) ? unwrittenReasonIn(codeOf(property)) : undefined
+}
+
+interface Doubt {
+  readonly why: string
+  /** True if an object that the run has can still violate the property. */
+  readonly isRefutable: boolean
+}
+
+/** Present if the property is about objects of which a simulated cluster has only some. */
+export const doubtAbout = (property: Property, input: RunInput): Doubt | undefined => {
+  const { expectation, kind } = property
+  const select = expectation?.select ?? (needsOf(property).includes("events") ? { kind: "Event" } : undefined)
+  if (select === undefined || kind === "sometimes" || hasProgram(input)) return undefined
+  const code = codeOf(property)
+  const why = missingFrom(select, code)
+  const isAboutEach = expectation === undefined ? !/\.events\b/.test(code) : isUniversal(code)
+  return why === undefined ? undefined : { why, isRefutable: kind === "always" && isAboutEach }
 }

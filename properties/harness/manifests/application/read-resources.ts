@@ -43,12 +43,6 @@ const selectedResources = ({ expectations = [], steps }: Selecting): ReadonlyArr
     (one) => ("select" in one && writtenOnRequest.get(one.select.kind.split(".")[0]!)) || []
   )
 
-/** For the row "Not checked" of a script that selects Events. */
-export const unwrittenEvents = (script: Selecting): ReadonlyArray<string> =>
-  selectedResources(script).includes("events")
-    ? ["Events about volumes, autoscalers, evictions and schedules: Kubernetes writes them, and Plimsoll does not"]
-    : []
-
 /** True if kubectl may list the ConfigMaps, or a quota counts them. */
 const mayCountConfigMaps = ({ objects, steps }: Script): boolean => {
   const later = steps.flatMap((step) => (step.type === "apply" ? (step.objects ?? []) : []))

@@ -10,6 +10,10 @@ import { isSecretObject, mapSecrets, valuesWrittenId } from "#harness/secrets/va
 import { subjectOf } from "#harness/run/script/apply.ts"
 import { ExportedContents, mayReadContents } from "#harness/manifests/application/exported-contents.ts"
 import { withoutQuotedValues } from "#harness/secrets/quoted-values.ts"
+import { readsData } from "#properties/framework/expectations/hidden-values.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
+import { copiesReplacer } from "#harness/secrets/copies.ts"
+import { valuesAt } from "#harness/manifests/application/objects.ts"
 
 interface Given extends Pick<Prepared, "application" | "warnings">, Partial<Pick<Prepared, "sources">> {
   readonly steps?: ReadonlyArray<Step>
@@ -52,6 +56,20 @@ const contentsHider = (
   return (object) => (isExported(object) ? replace(object) : object)
 }
 
+/** The API server would give such a policy the stand-ins. Throws BadInput. */
+const refusePoliciesOnValues = ({ application, steps = [] }: Given): void => {
+  const later = steps.flatMap((step) => (step.type === "apply" ? (step.objects ?? []) : []))
+  const policy = [...application.objects, ...later].find((object) => {
+    const resources = valuesAt(object, "spec.matchConstraints.resourceRules.resources").map(({ value }) => value)
+    const isForSecrets = resources.flat().some((resource) => resource === "secrets" || resource === "*")
+    return object.kind.endsWith("AdmissionPolicy") && isForSecrets && readsData(JSON.stringify(object.spec))
+  })
+  if (policy === undefined) return
+  throw new BadInput({
+    message: `${subjectOf(policy)} reads the values of Secrets; --secret-values keeps them, also in traces`
+  })
+}
+
 /** With `keepsValues`, it adds a warning for each Secret. Throws BadInput. */
 export const withStandIns = <T extends Given>(
   given: T,
@@ -60,10 +78,11 @@ export const withStandIns = <T extends Given>(
   const { application, checks, manifests, steps } = given
   noteContents([application.objects, steps])
   const withoutContents = contentsHider(given, { files, keepsContents, keepsValues, needsValues, standIns })
+  const stays = keepsValues || needsValues
+  const withoutCopies = copiesReplacer(stays ? [] : [application.objects, steps], standIns)
   const replacedValues = new KnownSecrets()
   const subjects = new Set<string>()
   const replaced = (secret: unknown): unknown => {
-    const stays = keepsValues || needsValues
     const known = stays ? knownSecrets : replacedValues
     known.add({ resource: "secrets", object: secret })
     if (!stays) return standIns.applyTo(secret)
@@ -73,7 +92,10 @@ export const withStandIns = <T extends Given>(
   }
   const inObject = <Item extends ScriptObject>(object: Item): Item => {
     knownSecrets.addNamesOf(object)
-    return isSecretObject(object) ? object : withoutContents(object)
+    if (isSecretObject(object)) return object
+    // A definition may validate any field of a custom object.
+    const isBuiltIn = !object.apiVersion.includes(".")
+    return isBuiltIn ? withoutCopies(withoutContents(object)) : withoutContents(object)
   }
   const inStep = (step: Step): Step =>
     step.type === "apply" && step.objects !== undefined ? { ...step, objects: step.objects.map(inObject) } : step
@@ -92,6 +114,7 @@ export const withStandIns = <T extends Given>(
     ...(checks && { checks: withoutQuotedValues(checks, replacedValues) }),
     ...(manifests && { manifests: manifests.map(inManifest) })
   }
+  if (!replacedValues.isEmpty) refusePoliciesOnValues(given)
   const warnings = [...subjects].map((subject) => ({
     id: valuesWrittenId,
     subject,

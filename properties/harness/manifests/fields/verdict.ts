@@ -3,9 +3,10 @@ import type { Accepted } from "#model/events/steps.ts"
 import { decidesPods } from "#model/objects/fields/gaps.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { gapText, notModelledId } from "#harness/checks/unmodelled-fields.ts"
-import { type Claim, type Reason, type Report, sourceText } from "#harness/report/report.ts"
+import { type Claim, type Finding, type Reason, type Report, sourceText } from "#harness/report/report.ts"
 import { claimsOfStep, type FieldUse, isStricter } from "#harness/manifests/fields/uses.ts"
 import { sourceOf, type Sources } from "#harness/manifests/sources.ts"
+import { refOfText } from "#properties/framework/object-ref.ts"
 
 export interface FieldInput extends Sources {
   readonly uses: ReadonlyArray<FieldUse>
@@ -47,6 +48,22 @@ const distinct = (uses: ReadonlyArray<FieldUse>): ReadonlyArray<FieldUse> => {
   return [...byCause.values()].map(([first]) => first!)
 }
 
+/** The objects of a workload have names that begin with its name. A failed kubectl step names no object. */
+const concerns = ({ affected, subject }: FieldUse, { objects }: Finding): boolean =>
+  objects.length === 0 ||
+  [subject, ...affected]
+    .map(refOfText)
+    .some((own) => objects.some(({ name, namespace }) => namespace === own.namespace && name.startsWith(own.name)))
+
+/** A user may claim just what the field would cause, such as that a pod does not start. */
+const mayBeCausedBy = (use: FieldUse, finding: Finding, { claims }: Report): boolean => {
+  const { property } = finding
+  const isRequested = claims.some((claim) => claim.id === property && claim.isRequested)
+  const isUsers = property === "app.step-succeeds" || (isRequested && !property.startsWith("app."))
+  // A pod with a gate waits in Kubernetes too.
+  return isUsers && !use.field.endsWith("schedulingGates") && decidesPods(use.gap) && concerns(use, finding)
+}
+
 export const withFieldGaps = (report: Report, input: FieldInput): Report => {
   const deciding = distinct(input.uses).filter(
     (use) => decidesPods(use.gap) || report.claims.some((claim) => canDecide(use, claim, report, input))
@@ -55,6 +72,7 @@ export const withFieldGaps = (report: Report, input: FieldInput): Report => {
   const waived = deciding.filter((use) => !open.includes(use))
   return {
     ...report,
+    findings: report.findings.filter((finding) => !open.some((use) => mayBeCausedBy(use, finding, report))),
     claims: report.claims.map((claim) => {
       const use = open.find((candidate) => canDecide(candidate, claim, report, input))
       return use === undefined ? claim : { ...claim, undecided: fieldReason(use, input).message }

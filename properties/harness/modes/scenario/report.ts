@@ -2,7 +2,6 @@
 import { propertyIds } from "#properties/application.ts"
 import type { Counterexample } from "#harness/modes/manifests/counterexample.ts"
 import { hasSecret } from "#harness/manifests/application/objects.ts"
-import { unwrittenEvents } from "#harness/manifests/application/read-resources.ts"
 import { count, plural } from "#harness/counts.ts"
 import { applicationFinding, counterexampleJson, lastActiveStep, stepLines } from "#harness/modes/manifests/finding.ts"
 import { applicationFacts, closedPortLines, statisticsOf, workedAroundIn } from "#harness/modes/manifests/outcomes.ts"
@@ -107,7 +106,6 @@ const reportOf = (played: Played, scenario: Scenario, isVerbose: boolean): Repor
     notChecked: [
       ...accepted.map(({ object, property }) => `${property} on ${object}: the scenario accepts it`),
       ...closedPortLines(outcomes),
-      ...unwrittenEvents({ ...scenario.checks, steps }),
       ...new Set([...notSimulated, ...(played.clientNotes?.notSimulated ?? [])])
     ],
     facts: factsOf(played, scenario, isVerbose),

@@ -14,6 +14,7 @@ import { UnwrittenRead, UnwrittenReads } from "#harness/checks/unwritten-reads.t
 import { fieldOf } from "#harness/objects/demand.ts"
 import { type Ending, until } from "#harness/run/script/stage.ts"
 import { isChange } from "#properties/framework/history.ts"
+import { isExistential, isUniversal, missingFrom } from "#properties/framework/expectations/partial-kinds.ts"
 
 type Claim = StepOf<"wait" | "expect">
 
@@ -111,6 +112,13 @@ export class Conditions {
     }
   }
 
+  /** An object that only a real cluster has may change the result. */
+  #doubtAbout(step: Claim, isMet: boolean): string | undefined {
+    const source = sourceOf(step)
+    if (source === undefined || !this.#writesOwnEvents) return undefined
+    return (isMet ? isExistential(source) : isUniversal(source)) ? undefined : missingFrom(step.select, source)
+  }
+
   #ending(step: Claim, number: number, result: Result): Ending {
     const matches = this.#matches.get(step.select)!
     // Reports count the deployment as step 1.
@@ -118,6 +126,8 @@ export class Conditions {
       ({ outcome: "ok", unexercised: `step ${number + 1} (${step.type}) asserted nothing: ${why}` })
     if (isUndecided(result)) return unexercised(result.message)
     if (step.optional === true && !matches.hasMatched) return { outcome: "ok" }
+    const doubt = this.#doubtAbout(step, result === undefined)
+    if (doubt !== undefined) return unexercised(doubt)
     const timedOut = step.type === "wait" ? " (timed out)" : ""
     if (result !== undefined) return { outcome: "failed", ...result, message: result.message + timedOut + matches.hint }
     if (matches.hasMatched) return { outcome: "ok" }

@@ -23,7 +23,7 @@ import { Conversation, type End } from "#harness/scenario/kubectl/conversation.t
 import type { Invocation } from "#harness/scenario/kubectl/invocation.ts"
 import { PausedRun } from "#harness/scenario/kubectl/paused-run.ts"
 import { checkCommittedPods } from "#harness/scenario/kubectl/pod-limit.ts"
-import { omittedObjectIn } from "#harness/scenario/kubectl/omitted-objects.ts"
+import { omittedObjectIn, unwrittenOutputOf } from "#harness/scenario/kubectl/omitted-objects.ts"
 import { startKubectl } from "#harness/scenario/kubectl/process.ts"
 import type { Scenario } from "#harness/scenario.ts"
 import { scenarioTime_max_h } from "#harness/scenario/limits.ts"
@@ -60,13 +60,15 @@ const quoted = (output: string): string => {
 }
 
 /** Returns why the result says nothing about the cluster, although the step is well written. */
-const doubtOf = ({ prints }: Invocation, { cause, end, exit, isOutputCut, output }: Result): string | undefined => {
+const doubtOf = ({ prints, step }: Invocation, result: Result): string | undefined => {
+  const { cause, end, exit, isOutputCut, output } = result
   if (end === "stalled") return "kubectl neither ended nor waited for the cluster"
   if (end === "cut") return "the run reached its time limit while kubectl was waiting"
   if (end === "slow request") return "a response took longer than --request-timeout, which Plimsoll cannot repeat"
   if (cause === "signal") return `kubectl was killed or has crashed: it ended ${describeExit(exit!)}`
-  const mayHavePrinted = isOutputCut && prints.some((text) => !output.includes(text))
-  return mayHavePrinted ? 'kubectl printed too much to check "prints"' : undefined
+  const missing = prints.filter((text) => !output.includes(text))
+  if (isOutputCut && missing.length > 0) return 'kubectl printed too much to check "prints"'
+  return missing.length === 0 ? undefined : unwrittenOutputOf(step.command, missing)
 }
 
 /** Returns undefined if the command did what its step expects. */
