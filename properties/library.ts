@@ -11,6 +11,7 @@ import type { SessionVerdict } from "#harness/external/server/verdict.ts"
 import * as option from "#harness/library/options.ts"
 import { shareLibrary } from "#harness/options/shared-library.ts"
 import type { Property } from "#properties/framework/property.ts"
+import type { CommonReport } from "#harness/report/json.ts"
 
 export { fault, inputOf, runInput, topology, workload } from "#harness/library/arbitraries.ts"
 export { holds } from "#harness/library/holds.ts"
@@ -48,7 +49,7 @@ export const check = async (options: CheckOptions = {}): Promise<CheckResult> =>
   (await import("#harness/library/campaign-test.ts")).testCampaign(options)
 
 export type JudgeOptions = Omit<Given, "onProgress" | "completeTrace">
-export type JudgeResult = Conclusion & Judged
+export type JudgeResult = Conclusion & Judged & { readonly report: CommonReport }
 
 const judgeOptions: option.OptionTypes<JudgeOptions> = {
   properties: option.propertyList,
@@ -69,10 +70,12 @@ export const judge = async (
 ): Promise<JudgeResult> => {
   option.validateValue("judge()", "the first argument", files, option.either(option.text, option.texts))
   option.validateOptions("judge()", options, judgeOptions)
-  const [{ judgeFiles }, { conclusionOf }] = await Promise.all([
-    import("#harness/modes/judge/check.ts"), import("#harness/modes/judge/evidence.ts")])
+  const [{ judgeFiles }, { conclusionOf, evidenceOf }, { libraryReport }] = await Promise.all([
+    import("#harness/modes/judge/check.ts"), import("#harness/modes/judge/evidence.ts"),
+    import("#harness/library/test-result.ts")])
   const judged = await judgeFiles([files].flat(), { ...options, completeTrace })
-  return { ...conclusionOf(judged, options), ...judged }
+  const report = libraryReport(evidenceOf(judged, options), "judge", "judge()")
+  return { ...conclusionOf(judged, options), ...judged, report }
 }
 
 export type { ScenarioObject, ScenarioOptions, ScenarioResult }

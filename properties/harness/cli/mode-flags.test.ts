@@ -21,12 +21,27 @@ it.each([
   expect(() => checkFlags(given)).toThrow(message)
 })
 
+it("accepts each flag in the modes that declare it, and refuses it in every other", () => {
+  const specs = new Map(modes.flatMap(({ flags }) => Object.entries(flags)))
+  for (const mode of modes) {
+    for (const [key, spec] of specs) {
+      const check = () => checkForeignFlags(mode, modes, { [key]: spec.type === "boolean" ? !spec.default : "1" })
+      if (key in mode.flags) check()
+      else expect(check, `${key} in ${mode.name}`).toThrow(/needs|cannot be combined/)
+    }
+  }
+})
+
 it("gives a flag the same type in all modes of a command", () => {
   for (const command of verdictCommands) {
     const specs = command.modes.flatMap(({ flags }) => Object.entries(flags))
     const shapes = new Set(specs.map(([key, { alias, type }]) => `${key} ${type} ${alias}`))
     expect(shapes.size).toBe(new Set(specs.map(([key]) => key)).size)
   }
+})
+
+it("says which mode injects a fault that this one lacks", () => {
+  expect(() => parseFaults("crash")).toThrow(/^--faults crash: this mode does not inject that fault, but check --prop/)
 })
 
 it.each(["node,containers", "lose-node,kill-containers"])("reads --faults %s alike in every mode", (text) => {

@@ -11,6 +11,7 @@ import { scenarioTime_max_h } from "#harness/scenario/limits.ts"
 import { celCost_max } from "#model/objects/cel/cost.ts"
 import { packageFile } from "#harness/package-files.ts"
 import { verdictCommands } from "#harness/cli/verdict-commands.ts"
+import { flagName } from "#harness/report/command-text.ts"
 
 export const helpOf = async (...command: ReadonlyArray<string>): Promise<HelpDoc.HelpDoc> => {
   const docs: Array<HelpDoc.HelpDoc> = []
@@ -35,6 +36,26 @@ const modeRows = ({ modes, name }: VerdictCommand): ReadonlyArray<string> =>
 const modeTable = (): string => {
   const rows = verdictCommands.filter(({ modes }) => modes.length > 1).flatMap(modeRows)
   return ["| Command | Checks |", "|---|---|", ...rows, ""].join("\n")
+}
+
+/** The flags of `check` that some of its modes share. `--help` lists those of a single mode. */
+const flagTable = (): string => {
+  const { modes } = verdictCommands.find(({ name }) => name === "check")!
+  const specs = new Map(modes.flatMap(({ flags }) => Object.entries(flags)))
+  const cellsOf = (key: string): ReadonlyArray<string> => modes.map(({ flags }) => (key in flags ? "yes" : ""))
+  const shared = [...specs].filter(([key, { argument }]) => !argument && cellsOf(key).filter(Boolean).length > 1)
+  const rows = [...Map.groupBy(shared, ([key]) => cellsOf(key).join(" | "))].map(([cells, flags]) => {
+    const names = flags.map(([key, spec]) => `\`${flagName(key, spec.default !== true)}\``)
+    return `| ${names.join(", ")} | ${cells} |`
+  })
+  const head = modes.map(({ selector }) => (selector === undefined ? "Plain" : `\`${selector.text}\``))
+  return [
+    "A mode of `check` refuses a flag that it lacks, with exit code 64. These flags belong to several modes:\n",
+    `| Flags | ${head.join(" | ")} |`,
+    `|---|${"---|".repeat(modes.length)}`,
+    ...rows,
+    ""
+  ].join("\n")
 }
 
 const number = (value: number): string => value.toLocaleString("en-US")
@@ -101,7 +122,7 @@ Input beyond a limit is refused with exit code 64.
 export const cliPage = async (): Promise<string> => {
   const groups = (await helpOf()).subcommands ?? []
   const sections = groups.map(({ commands, group = "Commands" }) => `## ${group}\n\n${commandTable(commands)}`)
-  return [introduction, ...sections, "## Modes\n", modeTable(), codesAndLimits].join("\n")
+  return [introduction, ...sections, "## Modes\n", modeTable(), flagTable(), codesAndLimits].join("\n")
 }
 
 if (import.meta.main) writeFileSync(packageFile("docs/reference/cli.md"), await cliPage())

@@ -19,9 +19,10 @@ import { nth } from "#harness/generate.ts"
 import type { RunInput } from "#harness/generate/run-input.ts"
 import { validatedInput } from "#harness/library/arbitraries.ts"
 import * as option from "#harness/library/options.ts"
-import { heldIds } from "#harness/library/test-result.ts"
+import { heldIds, libraryReport } from "#harness/library/test-result.ts"
 import { withReadResources } from "#harness/manifests/application/read-resources.ts"
 import { withTemporaryDirectory } from "#harness/processes/temporary-directory.ts"
+import type { CommonReport } from "#harness/report/json.ts"
 
 export interface CheckOptions {
   /** Checked beside the built-in ones: an array, or the path or URL of a module that exports them. */
@@ -51,6 +52,7 @@ export interface CheckResult {
   readonly runs: number
   /** The ids of the properties and statecharts that held. */
   readonly checked: ReadonlyArray<string>
+  readonly report: CommonReport
 }
 
 const optionTypes: option.OptionTypes<CheckOptions> = {
@@ -159,5 +161,9 @@ export const testCampaign = async (options: CheckOptions): Promise<CheckResult> 
   const report = await shrinkAndReport(campaign, { shrinkSeconds, choice, recorded }, context).finally(() =>
     context.out.close()
   )
-  return { runs: report.statistics.runs, checked: heldIds(report) }
+  return {
+    runs: report.statistics.runs,
+    checked: heldIds(report),
+    report: libraryReport(report, "campaign", "check()")
+  }
 }

@@ -14,7 +14,8 @@ import { OutputDirectory } from "#harness/report/output-directory.ts"
 import { withStandIns } from "#harness/manifests/application/secrets.ts"
 import * as option from "#harness/library/options.ts"
 import { validated } from "#harness/options/user-properties.ts"
-import { heldIds } from "#harness/library/test-result.ts"
+import { heldIds, libraryReport } from "#harness/library/test-result.ts"
+import type { CommonReport } from "#harness/report/json.ts"
 
 export interface ScenarioOptions {
   /** The seed of the first run (default: the scenario's, or 1). */
@@ -38,6 +39,7 @@ export interface ScenarioResult {
   readonly checked: ReadonlyArray<string>
   /** The ids of the user's optional claims that were not exercised. */
   readonly unchecked: ReadonlyArray<string>
+  readonly report: CommonReport
 }
 
 const optionTypes: option.OptionTypes<ScenarioOptions> = {
@@ -65,7 +67,8 @@ export const scenarioResult = (played: Played, scenario: Scenario): ScenarioResu
   return {
     runs: played.outcomes.length,
     checked: heldIds(report),
-    unchecked: unexercisedIds(report.claims, report.findings, played.requested)
+    unchecked: unexercisedIds(report.claims, report.findings, played.requested),
+    report: libraryReport(report, "scenario", "scenario()")
   }
 }
 

@@ -1,6 +1,7 @@
 /** The grammar of --faults in every mode: a list of faults, `all` or `none`, and settings of the form KEY=VALUE. */
 import { BadInput } from "#harness/files/bad-input.ts"
 import { nearestName } from "#properties/framework/nearest-name.ts"
+import { faultNames } from "#model/events/assumptions.ts"
 
 /** Other spellings of a fault's name: those of release 0.2.0, and those of a scenario's steps. */
 const aliases: ReadonlyMap<string, string> = new Map([
@@ -37,9 +38,12 @@ const faultNamed = <Fault extends string>(word: string, vocabulary: FaultVocabul
   const { faults, obstacleTo, settings = [] } = vocabulary
   const fault = faults.find((candidate) => candidate === faultNameOf(word))
   if (fault === undefined) {
-    const nearest = nearestName(word, faults)
+    const isOfOtherMode = (faultNames as ReadonlyArray<string>).includes(faultNameOf(word))
+    const nearest = isOfOtherMode ? undefined : nearestName(word, faults)
+    const reason = isOfOtherMode ? "this mode does not inject that fault, but check --properties does; " : ""
     const choices = [...faults, ...settings.map((key) => `${key}=…`)].join(", ")
-    throw badFaults(word, `expected all, none, or a list of ${choices}${nearest ? `; the nearest is ${nearest}` : ""}`)
+    const hint = nearest ? `; the nearest is ${nearest}` : ""
+    throw badFaults(word, `${reason}expected all, none, or a list of ${choices}${hint}`)
   }
   const obstacle = obstacleTo?.(fault)
   if (obstacle !== undefined) throw badFaults(word, obstacle)

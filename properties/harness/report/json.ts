@@ -4,7 +4,7 @@ import { Assumptions } from "#model/events/assumptions.ts"
 import { bases } from "#harness/explain/link.ts"
 import { version } from "#harness/package-files.ts"
 import { claimStatuses, reasonOf, statusOf } from "#harness/report/claims.ts"
-import type { Concluded } from "#harness/report/report.ts"
+import type { Concluded, Report } from "#harness/report/report.ts"
 
 const text = (description: string): Schema.String => Schema.String.annotate({ description })
 const optional = Schema.optional
@@ -165,7 +165,13 @@ export const CommonReport = Schema.Struct({
   notChecked: Schema.Array(text("A part of the input that had no effect on the verdict"))
 }).annotate({ title: 'The key "report" in the JSON output of Plimsoll' })
 
-const commonReportOf = ({ command, conclusion, mode, report }: Concluded): typeof CommonReport.Type => {
+export type CommonReport = typeof CommonReport.Type
+
+type Judged = Omit<Concluded, "report"> & {
+  readonly report: Pick<Report, "claims" | "findings" | "knownDefects" | "notChecked" | "ownFailures" | "warnings">
+}
+
+export const commonReportOf = ({ command, conclusion, mode, report }: Judged): CommonReport => {
   const { claims, findings, knownDefects = [], notChecked = [], ownFailures = [], warnings = [] } = report
   const { exitCode, reasons, sentence, verdict } = conclusion
   return {

@@ -50,6 +50,8 @@ import { writtenFieldUses } from "#harness/manifests/versions.ts"
 import { drainFlagNotes } from "#harness/modes/manifests/drain-flags.ts"
 import { releaseOfDescription } from "#harness/manifests/kubernetes-release.ts"
 import { unreachedReasons } from "#harness/modes/manifests/reach.ts"
+import { writeReproduction } from "#harness/counterexample/reproduction.ts"
+import { readTrace, runInputOf } from "#harness/saved/stored.ts"
 
 export interface Checked {
   readonly result: Result
@@ -84,7 +86,13 @@ const waiverHint = ({ broken: { id }, field }: Counterexample): ReadonlyArray<st
     ? [`If something else creates or labels its pods, annotate it with "${waiverPrefix}${id}: REASON".`]
     : []
 
-const writtenFinding = (found: Counterexample, checked: Checked, { isVerbose }: ModeContext): Finding => {
+/** A worker has played the run, so its input and its events come from the trace. */
+const scriptOf = ({ broken }: Counterexample, trace: string, out: ModeContext["out"]): string | undefined => {
+  const { header, lines } = readTrace(trace)
+  return writeReproduction({ broken, input: runInputOf(header.input, trace), lines, isGenerated: false }, trace, out)
+}
+
+const writtenFinding = (found: Counterexample, checked: Checked, { isVerbose, out }: ModeContext): Finding => {
   const { prepared, result, suggestions } = checked
   const { filename, properties } = prepared.flags
   const old = oldVersionIn(found, checked)
@@ -107,7 +115,7 @@ const writtenFinding = (found: Counterexample, checked: Checked, { isVerbose }: 
     ...described,
     details: [...described.details, ...listed("Waive", waiverHint(found)), ...listed("Assume", excluding)],
     runs: result.outcomes.filter(({ violations }) => violations.map(keyOf).includes(keyOf(found))).length,
-    ...(trace !== undefined && writePageBeside(trace)),
+    ...(trace !== undefined && { ...writePageBeside(trace), script: scriptOf(found, trace, out) }),
     scenario: writtenIfPossible(file, () =>
       writeText(file, scenarioText(file, { ...found, aimed }, origin), isPrivate(checked))
     )
