@@ -57,13 +57,14 @@ const mergeObjects = (target: List, patch: List, key: string, item: SchemaNode):
   if (patch.some((one) => isRecord(one) && one[directive] === "replace" && Object.keys(one).length === 1)) {
     return patch.filter((one) => isRecord(one) && one[directive] === undefined)
   }
-  const result = [...target]
-  for (const one of patch as ReadonlyArray<Fields>) {
+  // A deletion comes first, and removes every element with its key.
+  const isDeletion = (one: unknown): boolean => isRecord(one) && one[directive] === "delete"
+  const deleted = patch.filter(isDeletion).map(mergeKeyOf)
+  const result = target.filter((other) => !isRecord(other) || !deleted.some((value) => equal(other[key], value)))
+  for (const one of patch.filter((other) => !isDeletion(other)) as ReadonlyArray<Fields>) {
     const mergeKeyValue = mergeKeyOf(one)
     const at = result.findIndex((other) => isRecord(other) && equal(other[key], mergeKeyValue))
-    if (one[directive] === "delete") {
-      if (at >= 0) result.splice(at, 1)
-    } else if (at < 0) result.push(mergeMaps({}, one, item))
+    if (at < 0) result.push(mergeMaps({}, one, item))
     else result[at] = one[directive] === "replace" ? withoutDirectives(one) : mergeMaps(result[at] as Fields, one, item)
   }
   return inOrder(result, patch, target, (one) => isRecord(one) ? one[key] : one)

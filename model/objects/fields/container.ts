@@ -18,6 +18,7 @@ import {
 } from "#model/objects/fields/row.ts"
 import { blockDevice } from "#model/objects/fields/storage.ts"
 import type { GivenContainer } from "#model/objects/pod.ts"
+import { sleepOf } from "#model/objects/programs/sleep.ts"
 
 const ownRestarts: Gap = {
   decides: "start",
@@ -110,6 +111,14 @@ const tcpHook: Gap = {
   unspecifiedFor: ["kubelet"]
 }
 
+const unreadSleep: Gap = {
+  decides: "traffic",
+  says: "A preStop command ends at once if the length of its sleep is not written in it",
+  isStricter: true,
+  when: ({ exec: { command = [] } = {} }: { readonly exec?: { readonly command?: ReadonlyArray<string> } }) =>
+    /\bsleep\b/.test(command.join(" ")) && sleepOf(command) === undefined
+}
+
 const kubelet = modelled("kubelet")
 const admission = modelled("api-server")
 const resources = modelled("scheduler", "kubelet", "resource-quota")
@@ -141,7 +150,7 @@ export const containerFields: Table = {
     resourceFieldRef: notModelled(absentContainer),
     fileKeyRef: notModelled(environmentFile)
   },
-  Lifecycle: { ...each("postStart preStop", kubelet), stopSignal: gateIsOff },
+  Lifecycle: { postStart: kubelet, preStop: except(kubelet, unreadSleep), stopSignal: gateIsOff },
   LifecycleHandler: { ...each("exec httpGet sleep", kubelet), tcpSocket: notModelled(tcpHook) },
   Probe: {
     ...each("exec grpc httpGet tcpSocket", assuming(kubelet, "A server that has started passes its probes")),

@@ -58,6 +58,8 @@ const concerns = ({ affected, subject }: FieldUse, { objects }: Finding): boolea
 /** A user may claim just what the field would cause, such as that a pod does not start. */
 const mayBeCausedBy = (use: FieldUse, finding: Finding, { claims }: Report): boolean => {
   const { property } = finding
+  // The objects of such a finding are a Service and its clients, and not the workload with the field.
+  if (use.gap.decides === "traffic" && isStricter(use)) return claimsOfStep.traffic.includes(property)
   const isRequested = claims.some((claim) => claim.id === property && claim.isRequested)
   const isUsers = property === "app.step-succeeds" || (isRequested && !property.startsWith("app."))
   // A pod with a gate waits in Kubernetes too.

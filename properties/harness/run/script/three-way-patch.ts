@@ -9,15 +9,28 @@ import { isRecord } from "#model/objects/record.ts"
 
 const listOf = (value: unknown): ReadonlyArray<unknown> => Array.isArray(value) ? value : []
 
+/**
+ * The patches for the elements with one key. A TCP and a UDP port may share theirs. kubectl sorts such elements into
+ * reverse order, compares them in pairs, and sends those that differ.
+ */
+const changesOf = (
+  last: ReadonlyArray<unknown>, next: ReadonlyArray<unknown>, schema: SchemaNode
+): ReadonlyArray<unknown> => {
+  const isRepeated = last.length > 1 || next.length > 1
+  return next.toReversed().flatMap((item, index) => {
+    const partner = last.at(-1 - index)
+    return isRepeated && equal(partner, item) ? [] : [threeWayPatch(partner, item, schema)]
+  })
+}
+
 const listPatch = (last: unknown, next: ReadonlyArray<unknown>, schema: SchemaNode): ReadonlyArray<unknown> => {
   const key = schema.mergesList ? schema.mergeKey : undefined
   if (key === undefined) return next
   const keyOf = (item: unknown): unknown => isRecord(item) ? item[key] : undefined
-  const find = (list: ReadonlyArray<unknown>, item: unknown): unknown =>
-    list.find((other) => equal(keyOf(other), keyOf(item)))
-  return [...next.map((item) => threeWayPatch(find(listOf(last), item), item, schema.items)),
-    ...listOf(last).filter((item) => find(next, item) === undefined)
-      .map((item) => ({ [key]: keyOf(item), $patch: "delete" }))]
+  const [before, after] = [Map.groupBy(listOf(last), keyOf), Map.groupBy(next, keyOf)]
+  const changes = [...after].flatMap(([value, items]) => changesOf(before.get(value) ?? [], items, schema.items))
+  const removed = [...before].filter(([value, items]) => items.length > (after.get(value)?.length ?? 0))
+  return [...changes, ...removed.map(([value]) => ({ [key]: value, $patch: "delete" }))]
 }
 
 /**
