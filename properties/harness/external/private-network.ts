@@ -12,6 +12,7 @@ import { connect as connectTls, type ConnectionOptions } from "node:tls"
 import { childEnvironment } from "#harness/processes/environment.ts"
 import { BadInput } from "#harness/files/bad-input.ts"
 
+/** A connection is paused, because it may wait for its turn to be passed, and the server may speak first. */
 const holderScript = `
 const net = require("node:net")
 process.on("disconnect", () => process.exit())
@@ -19,7 +20,7 @@ process.on("message", ({ id, port }) => {
   const pass = (handle) => process.send({ id }, handle, () => port === undefined && handle.close())
   const handle = port === undefined
     ? net.createServer().listen(0, "127.0.0.1", () => pass(handle))
-    : net.connect(port, "127.0.0.1", () => pass(handle))
+    : net.connect(port, "127.0.0.1", () => pass(handle)).pause()
   handle.on("error", ({ message }) => process.send({ id, error: message }))
 })
 process.send({ id: 0 })`

@@ -102,7 +102,7 @@ export const storeReport = (campaign: StoreCampaign, context: ModeContext): Repo
         runs === 0 ? "none after the suite" : `${count(runs)} (seed ${seed}) in ${duration(wall_ms - suite_ms)}`
       ],
       ["Clock", "real: a seed repeats the workload, but not the timing of the process"],
-      ["Network", "the program can reach the host's network"],
+      ...listed("Network", flags.hostNetwork ? ["the program can reach the host's network"] : []),
       ["Requests", countsOrNone(operations)],
       ["Faults", countsOrNone(faults)],
       ...listed(
