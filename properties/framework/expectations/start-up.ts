@@ -51,6 +51,11 @@ const isBecomingAvailable = (object: ApiObject): boolean => {
 /** True until a controller has reported a generation. */
 const isUnobserved = (object: ApiObject): boolean => !statusOf(object)["observedGeneration"]
 
+/** A pod that is being deleted ends too, but it may never have started. */
+const hasRunToEnd = (object: ApiObject): boolean =>
+  object.metadata.deletionTimestamp === undefined &&
+  (object.kind === "Pod" ? object.status.phase === "Succeeded" : object.kind === "Job" && isFinished(object))
+
 /** An operator may take longer than a controller of Kubernetes. */
 const isCustom = ({ apiVersion }: ApiObject): boolean => apiVersion.includes(".") && !apiVersion.includes("k8s.io/")
 
@@ -119,9 +124,10 @@ export class StartUp {
     const waiting = uid === undefined ? undefined : (this.#waiting.get(uid) ?? this.#waiting.get(setKey))
     if (waiting === undefined || waiting.latest.isTrue) return undefined
     const { created_ms, latest } = waiting
-    if (!latest.objects.some(({ metadata }) => metadata.uid === uid)) return undefined
+    const replaced = latest.objects.find(({ metadata }) => metadata.uid === uid)
+    if (replaced === undefined) return undefined
     const isOld = this.#deployment !== "running" && line.at_ms - created_ms >= starting_ms
-    return isOld || (this.#isOfEachObject && !this.#readsStatus(latest)) ? latest : undefined
+    return isOld || (this.#isOfEachObject && (hasRunToEnd(replaced) || !this.#readsStatus(latest))) ? latest : undefined
   }
 
   /** The expression was not waiting for a start if a user's edit makes it true, or the end of started work. */
