@@ -35,6 +35,8 @@ export const validated = (given: Property, where: string): Property => {
   if (!kinds.includes(property.kind) || typeof property.make !== "function") {
     fail("is no property: pass it to always(), leadsTo(), eventually() or sometimes()")
   }
+  const ignored = ["check", "while"].find((key) => key in given)
+  if (ignored !== undefined) fail(`has "${ignored}" beside a finished property; pass it to the constructor instead`)
   if (typeof property.id !== "string") fail('has no "id"')
   if (typeof property.says !== "string") fail('has no "says"')
   const mistake = property.assume === undefined ? undefined : mistakeIn(property.assume)

@@ -164,5 +164,5 @@ it("the action passes the pull request that adds a chart, and fails one that bre
     expect(locations[0].physicalLocation.artifactLocation.uri).toBe("charts/my%20shop/Chart.yaml")
     expect(partialFingerprints.primaryLocationLineHash).toMatch(/^\w{16}:1$/)
   }
-  expect(shell("git -C second status --porcelain")).toBe("?? plimsoll-out/")
+  expect(shell("git -C second status --porcelain")).toBe("")
 })

@@ -6,7 +6,7 @@ import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import type { Resource } from "#model/kinds.ts"
 import { isDefinition, locate, noMatches } from "#model/kinds/catalogue.ts"
 import { isAccepted as isKnown } from "#properties/application/accepted.ts"
-import { settingsOf, withoutMarks } from "#harness/objects/marks.ts"
+import { settingsOf } from "#harness/objects/marks.ts"
 import { hookOf, isHook, methodOf, toolOf } from "#harness/objects/tools.ts"
 import { forcedWarning } from "#harness/run/script/conflicts.ts"
 import { prunedObjects, prunedWith } from "#harness/run/script/prune.ts"
@@ -23,6 +23,7 @@ import {
   subjectOf
 } from "#harness/run/script/awaiting.ts"
 import { inReleases } from "#harness/run/script/releases.ts"
+import { annotations_max_bytes, isTooLarge } from "#harness/run/script/last-applied.ts"
 
 export { isHook, subjectOf }
 
@@ -35,25 +36,6 @@ export const stopWarning = (subject: string): Warning => ({
   subject,
   message: "the deployment stopped at its hook or wave, so the objects of later ones were not applied"
 })
-
-/** TotalAnnotationSizeLimitB. */
-const annotations_max_bytes = 256 * 1024
-const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
-
-/** True if the annotation in which a client-side apply stores the manifest would be too long. Helm writes none. */
-const isTooLarge = (marked: ScriptObject): boolean => {
-  if (methodOf(marked) !== "client-side" || settingsOf(marked)?.tool === "Helm") return false
-  const object = withoutMarks(marked)
-  const { annotations } = object.metadata as { readonly annotations?: object }
-  // Go escapes these characters.
-  const copy = `${JSON.stringify(object).replace(/[<>&]/g, String.raw`\u0000`)}\n`
-  const size_bytes = Buffer.byteLength(
-    Object.entries({ ...annotations, [lastApplied]: copy })
-      .flat()
-      .join("")
-  )
-  return size_bytes > annotations_max_bytes
-}
 
 /** The user of plain manifests may well apply them on the server. An Application says whether it does. */
 const sizeRejection = (object: ScriptObject): Rejection | undefined => {

@@ -1,7 +1,7 @@
 /**
  * Sends one object to the API server, by the method and with the field validation of its tool.
- * Deviates: A client-side apply remembers the last manifest itself, instead of in an annotation. Flux does not take
- * over the fields that kubectl has added.
+ * Deviates: In a run without kubectl steps, a client-side apply remembers the last manifest itself, instead of in an
+ * annotation. Flux does not take over the fields that kubectl has added.
  */
 import { Effect } from "effect"
 import { schemaAt } from "#impl/api-server/schema-tree.ts"
@@ -15,6 +15,7 @@ import { methodOf, toolOf } from "#harness/objects/tools.ts"
 import { isConflictWithKubectl } from "#harness/run/script/conflicts.ts"
 import type { Action } from "#harness/run/script/stage.ts"
 import { threeWayPatch } from "#harness/run/script/three-way-patch.ts"
+import { annotationsWithManifest, isTooLarge, storedIn, storesManifest } from "#harness/run/script/last-applied.ts"
 
 export interface Write {
   readonly resource: Resource
@@ -118,5 +119,21 @@ const send = (write: Write): Action<unknown> => {
     : Effect.catchTag(change(write), "NotFound", () => create(write))
 }
 
+/** A real kubectl and the step `apply` must each see what the other has applied. */
+const withLastApplied = (write: Write): Action<Write> => {
+  const { object, script } = write
+  if (!storesManifest(object) || isTooLarge(object) || script.steps.every(({ type }) => type !== "kubectl")) {
+    return Effect.succeed(write)
+  }
+  const annotated = { ...object, metadata: { ...object.metadata, annotations: annotationsWithManifest(object) } }
+  const withStored = ({ metadata }: GivenObject): Write => ({ ...write, object: annotated, last: storedIn(metadata) })
+  return Effect.catchTag(Effect.map(liveObject(write), withStored), "NotFound", () =>
+    Effect.succeed({ ...write, object: annotated, last: undefined })
+  )
+}
+
 export const written = (write: Write): Action<unknown> =>
-  Effect.flatMap(withIgnoredFields(write), (object) => send({ ...write, object }))
+  withIgnoredFields(write).pipe(
+    Effect.flatMap((object) => withLastApplied({ ...write, object })),
+    Effect.flatMap(send)
+  )

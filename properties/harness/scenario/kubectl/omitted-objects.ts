@@ -15,20 +15,25 @@ const omitted: Readonly<Record<string, (name: string) => boolean>> = {
   configmaps: (name) => name === "extension-apiserver-authentication"
 }
 
-/** Says which such object one of these refusals did not find. */
+/** Says which such object one of these refusals did not find, or which request Plimsoll does not simulate. */
 export const omittedObjectIn = (refusals: ReadonlyArray<Status>): string | undefined => {
+  const unsimulated = refusals.find(({ code }) => code === 501)
+  if (unsimulated !== undefined) return unsimulated.message
   const isOmitted = ({ details: { kind = "", name = "" } = {}, reason }: Status): boolean =>
     reason === "NotFound" && Object.hasOwn(omitted, kind) && omitted[kind]!(name)
   const { kind, name } = refusals.find(isOmitted)?.details ?? {}
   return name && `kubectl asked for ${kind}/${name}, which Kubernetes creates and a scenario's cluster lacks`
 }
 
-/** Says why a real cluster may print one of the texts that the command has not printed. */
+/** Says why a real cluster may let the command succeed, and print the texts that it has not printed. */
 export const unwrittenOutputOf = (command: string, missing: ReadonlyArray<string>): string | undefined => {
   const withoutIndexes = (text: string): string => text.replaceAll(/\[[^\]]*\]/g, "")
   const field = [...unwrittenFields]
     .flatMap(([kind, paths]) => (command.toLowerCase().includes(kind.toLowerCase()) ? paths : []))
     .find((path) => withoutIndexes(command).includes(withoutIndexes(path)))
   if (field !== undefined) return `kubectl asked for ${field}, which Kubernetes writes and Plimsoll does not`
+  const isBuiltIn = (text: string): boolean => /^system[-:]|^cluster-admin$/.test(text)
+  const name = /priorityclass|clusterrole|\bpc\b/i.test(command) ? missing.find(isBuiltIn) : undefined
+  if (name !== undefined) return `the step expects ${name}, which Kubernetes creates and a scenario's cluster lacks`
   return /\b(?:describe|events?|ev)\b/.test(command) ? unwrittenReasonAmong(missing.join(" ").split(/\W+/)) : undefined
 }

@@ -68,7 +68,9 @@ const doubtOf = ({ prints, step }: Invocation, result: Result): string | undefin
   if (cause === "signal") return `kubectl was killed or has crashed: it ended ${describeExit(exit!)}`
   const missing = prints.filter((text) => !output.includes(text))
   if (isOutputCut && missing.length > 0) return 'kubectl printed too much to check "prints"'
-  return missing.length === 0 ? undefined : unwrittenOutputOf(step.command, missing)
+  return missing.length === 0 && (exit?.code === 0 || cause === "command")
+    ? undefined
+    : unwrittenOutputOf(step.command, missing)
 }
 
 /** Returns undefined if the command did what its step expects. */
