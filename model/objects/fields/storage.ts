@@ -61,6 +61,13 @@ export const blockDevice: Gap = {
   unspecifiedFor: ["kubelet"]
 }
 
+const unattachedVolumes: Gap = {
+  decides: "start",
+  says: "A provisioner of local or NFS volumes gets network volumes, which are attached to one node at a time",
+  isStricter: true,
+  when: (provisioner: string) => /local|hostpath|nfs|topolvm/i.test(provisioner)
+}
+
 const dataSource: Gap = {
   decides: "scheduling",
   says: "A volume is provisioned empty, whether or not its data source exists",
@@ -161,7 +168,10 @@ export const storageFields: Table = {
     allowVolumeExpansion: modelled("api-server"),
     allowedTopologies: modelled("scheduler", "storage"),
     mountOptions: onlyForDriver,
-    provisioner: assuming(binder, "The provisioner of a StorageClass is installed, and has capacity"),
+    provisioner: except(
+      assuming(binder, "The provisioner of a StorageClass is installed, and has capacity"),
+      unattachedVolumes
+    ),
     volumeBindingMode: modelled("persistent-volume", "scheduler")
   },
   VolumeAttachmentSpec: each("attacher nodeName source", modelled("attach-detach", "storage")),

@@ -67,6 +67,10 @@ const settingsRows = (typed: Given, given: Given): ReadonlyArray<Fact> => {
   return [["Settings", `${String(given["config"])} in this directory ${effect}`]]
 }
 
+/** Helm and Kustomize read the YAML files of an input directory themselves. */
+const isPartOf = (input: string, file: string): boolean =>
+  resolve(input) === resolve(file) || (/\.(?:ya?ml|tpl)$/.test(file) && isBelow(resolve(file), resolve(input)))
+
 /** Resolves to the exit code. */
 const runMode = async (command: VerdictCommand, typed: Given, stop: () => AbortSignal): Promise<number> => {
   const began_ms = performance.now()
@@ -88,7 +92,7 @@ const runMode = async (command: VerdictCommand, typed: Given, stop: () => AbortS
     .filter((value) => typeof value === "string")
   for (const file of [options.junit, options.sarif, options.markdown]) {
     if (file === undefined) continue
-    if (existsSync(file) && inputs.some((input) => resolve(input) === resolve(file))) {
+    if (existsSync(file) && inputs.some((input) => isPartOf(input, file))) {
       throw new BadInput({ message: `${file} is an input of this command; name another file for the report` })
     }
     if (isBelow(resolve(file), resolve(options.out))) probeDirectory(options.out)

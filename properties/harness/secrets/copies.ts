@@ -5,7 +5,7 @@ import type { StandIns } from "#harness/secrets/stand-ins.ts"
 import { isAnnotation, isBase64Field, replaceSecretValues } from "#harness/secrets/values.ts"
 
 /** The places whose text only a container's program reads. A copy elsewhere, as in an image, may decide the run. */
-const forPrograms: ReadonlySet<string> = new Set(["args", "command", "data", "env"])
+const forPrograms: ReadonlySet<string> = new Set(["args", "binaryData", "command", "data", "env"])
 
 /** A Secret may hold a whole file, such as Helm's values. Each line then gives the word that it assigns. */
 const wordsIn = (text: string): ReadonlyArray<string> =>
@@ -24,10 +24,17 @@ export const copiesReplacer = (data: unknown, standIns: StandIns): (<Item extend
   const replaced = (value: unknown, isForProgram: boolean): unknown => {
     if (typeof value === "string" && isForProgram) return known.mask(value, false, (copy) => standIns.forCopy(copy))
     if (typeof value !== "object" || value === null) return value
+    // An operation of a JSON patch has the place of its value in its path.
+    const { op, path = "" } = value as { readonly op?: string; readonly path?: string }
+    const isPatched =
+      op !== undefined &&
+      String(path)
+        .split("/")
+        .some((key) => forPrograms.has(key))
     // These name a variable or another object.
     const isName = (key: string): boolean => isForProgram && (key === "name" || key === "valueFrom")
     return withChildren(value, (child, key) =>
-      isName(key) ? child : replaced(child, isForProgram || forPrograms.has(key))
+      isName(key) ? child : replaced(child, isForProgram || forPrograms.has(key) || (isPatched && key === "value"))
     )
   }
   return (object) => (known.isEmpty ? object : (replaced(object, false) as typeof object))

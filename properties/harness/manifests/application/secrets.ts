@@ -97,8 +97,10 @@ export const withStandIns = <T extends Given>(
     const isBuiltIn = !object.apiVersion.includes(".")
     return isBuiltIn ? withoutCopies(withoutContents(object)) : withoutContents(object)
   }
-  const inStep = (step: Step): Step =>
-    step.type === "apply" && step.objects !== undefined ? { ...step, objects: step.objects.map(inObject) } : step
+  const inStep = (step: Step): Step => {
+    if (step.type === "patch" && step.target.resource !== "secrets") return withoutCopies(step)
+    return step.type === "apply" && step.objects !== undefined ? { ...step, objects: step.objects.map(inObject) } : step
+  }
   const inManifest = (manifest: Manifest): Manifest => ({
     ...manifest,
     object: mapSecrets(inObject(manifest.object), replaced)

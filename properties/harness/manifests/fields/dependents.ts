@@ -64,6 +64,8 @@ const dependsOn = (
       return claimsOf(workload, all).includes(object)
     case "PersistentVolume":
       return claimsOf(workload, all).some((claim) => mayBind(claim, object))
+    case "StorageClass":
+      return claimsOf(workload, all).some((claim) => hasClass(claim, object as ManifestObject))
     case "CSIDriver": {
       const classes = written
         .filter((other) => other.kind === "StorageClass" && other["provisioner"] === name)

@@ -57,6 +57,10 @@ const unsupportedInlineUses = (objects: Objects): ReadonlyArray<FieldUse> => {
   })
 }
 
+/** A StorageClass with its own provisioner. */
+const asWritten = (object: ScriptObject, written: Objects): ScriptObject =>
+  (object.kind === "StorageClass" && written.find((other) => subjectOf(other) === subjectOf(object))) || object
+
 /** Leaves out assumptions. `written` has the objects before Plimsoll has replaced their storage drivers. */
 export const fieldUsesIn = (
   objects: Objects,
@@ -65,7 +69,7 @@ export const fieldUsesIn = (
 ): ReadonlyArray<FieldUse> => [
   ...unsupportedInlineUses(objects),
   ...objects.flatMap((object) =>
-    gapsIn(object, release)
+    gapsIn(asWritten(object, written), release)
       .filter(({ gap }) => gap.isAssumption !== true)
       .map((found) => ({
         ...found,

@@ -55,15 +55,16 @@ const concerns = ({ affected, subject }: FieldUse, { objects }: Finding): boolea
     .map(refOfText)
     .some((own) => objects.some(({ name, namespace }) => namespace === own.namespace && name.startsWith(own.name)))
 
-/** A user may claim just what the field would cause, such as that a pod does not start. */
+/** The simulator may fail where Kubernetes does not. And a user may claim just the failure that the field causes. */
 const mayBeCausedBy = (use: FieldUse, finding: Finding, { claims }: Report): boolean => {
   const { property } = finding
   // The objects of such a finding are a Service and its clients, and not the workload with the field.
   if (use.gap.decides === "traffic" && isStricter(use)) return claimsOfStep.traffic.includes(property)
   const isRequested = claims.some((claim) => claim.id === property && claim.isRequested)
   const isUsers = property === "app.step-succeeds" || (isRequested && !property.startsWith("app."))
+  const mayBeFalse = isUsers || (isStricter(use) && ofRunningPods.includes(property))
   // A pod with a gate waits in Kubernetes too.
-  return isUsers && !use.field.endsWith("schedulingGates") && decidesPods(use.gap) && concerns(use, finding)
+  return mayBeFalse && !use.field.endsWith("schedulingGates") && decidesPods(use.gap) && concerns(use, finding)
 }
 
 export const withFieldGaps = (report: Report, input: FieldInput): Report => {
