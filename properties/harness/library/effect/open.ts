@@ -83,6 +83,11 @@ export const openSession = async (options: LayerOptions): Promise<Session> => {
   const ownChecked = own?.map((property, index) => validated(property, `${caller}: properties[${index}]`))
   const checks = await checksOf(scenario, { deadlines_ms: [] }, ownChecked)
   // The caller may read any Secret.
-  const withValues = withStandIns(scenario, { keepsValues: false, needsValues: true, files: modules })
+  const withValues = withStandIns(scenario, {
+    keepsValues: false,
+    needsValues: true,
+    needsCopies: true,
+    files: modules
+  })
   return new Session(withValues, checks, { out: pathOf(out), trace: trace && pathOf(trace), secretValues })
 }

@@ -28,6 +28,8 @@ export interface SecretOptions {
   readonly keepsContents?: boolean
   /** A real client takes part in the run, so the caller replaces the values afterwards, in the run's input. */
   readonly needsValues?: boolean
+  /** The same for the copies of the values in other objects, which the user's own code may compare. */
+  readonly needsCopies?: boolean
   /** The user's files of expectations and modules of properties. */
   readonly files: ReadonlyArray<string | undefined>
   /** Two versions of an application share this, so that equal values get equal stand-ins. */
@@ -39,7 +41,7 @@ const contentsByStandIns = new WeakMap<StandIns, ExportedContents>()
 /** The function that hides an exported object's contents. It changes nothing if the user's checks may read them. */
 const contentsHider = (
   { application, checks, sources, steps = [] }: Given,
-  { files, keepsContents, keepsValues, standIns }: Required<SecretOptions>
+  { files, keepsContents, keepsValues, standIns }: Required<Omit<SecretOptions, "needsCopies">>
 ): (<Item extends ScriptObject>(object: Item) => Item) => {
   const isExported = (object: ScriptObject): boolean => sources?.get(subjectOf(object))?.isExported === true
   if (keepsValues || keepsContents || !application.objects.some(isExported)) return (object) => object
@@ -71,15 +73,13 @@ const refusePoliciesOnValues = ({ application, steps = [] }: Given): void => {
 }
 
 /** With `keepsValues`, it adds a warning for each Secret. Throws BadInput. */
-export const withStandIns = <T extends Given>(
-  given: T,
-  { files, keepsContents = false, keepsValues, needsValues = false, standIns = new StandIns() }: SecretOptions
-): T => {
+export const withStandIns = <T extends Given>(given: T, { needsCopies = false, ...options }: SecretOptions): T => {
+  const { files, keepsContents = false, keepsValues, needsValues = false, standIns = new StandIns() } = options
   const { application, checks, manifests, steps } = given
   noteContents([application.objects, steps])
   const withoutContents = contentsHider(given, { files, keepsContents, keepsValues, needsValues, standIns })
   const stays = keepsValues || needsValues
-  const withoutCopies = copiesReplacer(stays ? [] : [application.objects, steps], standIns)
+  const withoutCopies = copiesReplacer(keepsValues || needsCopies ? [] : [application.objects, steps], standIns)
   const replacedValues = new KnownSecrets()
   const subjects = new Set<string>()
   const replaced = (secret: unknown): unknown => {
