@@ -3,7 +3,7 @@
  *
  * Arrays use `size: "max"`, because fast-check's default gives five operations on average. Its bias is off, because it
  * makes every second length or time the minimum or the maximum. The parts have no shrinkers of their own: a run is
- * shrunk as a whole, on the expanded input (campaign/arbitrary.ts).
+ * shrunk as a whole, on the expanded input (search/campaign/arbitrary.ts).
  */
 import * as fc from "fast-check"
 import type { Fault } from "#model/events/faults.ts"
@@ -178,7 +178,7 @@ const variationOf = (on: Swarm, entry: RunInput): fc.Arbitrary<RunInput> => vari
 
 const timesOf = (ops: ReadonlyArray<Operation>): ReadonlyArray<number> => ops.map(({ at_ms }) => at_ms)
 
-/** Generates the input of a run. This arbitrary has no shrinker; campaign/arbitrary.ts adds one. */
+/** Generates the input of a run. This arbitrary has no shrinker; search/campaign/arbitrary.ts adds one. */
 export const generatedInput = (options: Options = {}): fc.Arbitrary<RunInput> =>
   swarm(options.weights).chain((on) => newInput(on, options)).map(withExistingTargets).map(trimmed)
     .map(sometimesWithRequestFaults).map(withGeneratedStore).map(withEtcdSnapshots).map(withEtcdWatches)
