@@ -1,4 +1,4 @@
-/** Runs `plimsoll check` with two workers, of which each is killed when it gets its second task. */
+/** Runs `plimsoll check` with two workers, of which each is killed when it gets a certain task. */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { rmSync } from "node:fs"
@@ -6,21 +6,27 @@ import { text } from "node:stream/consumers"
 import type { Ended } from "#properties/testing/cli.ts"
 import { launcher, newDirectory } from "#properties/testing/cli.ts"
 
+interface Killing {
+  readonly signal: NodeJS.Signals
+  /** Each worker counts its tasks from 1. */
+  readonly task: number
+}
+
 /** A worker inherits Node's flags. A listener would take the messages that arrive before the worker listens. */
-const killer = (signal: NodeJS.Signals): string => `
+const killer = ({ signal, task }: Killing): string => `
   const emit = process.emit
   let tasks = 0
   process.emit = function (name, message, ...others) {
-    if (name === "message" && message.type === "task" && ++tasks === 2) {
+    if (name === "message" && message.type === "task" && ++tasks === ${task}) {
       process.removeAllListeners("${signal}")
       return process.kill(process.pid, "${signal}")
     }
     return emit.call(this, name, message, ...others)
   }`
 
-export const checkWithKilledWorker = async (signal: NodeJS.Signals, ...args: ReadonlyArray<string>): Promise<Ended> => {
+export const checkWithKilledWorker = async (killing: Killing, ...args: ReadonlyArray<string>): Promise<Ended> => {
   const out = newDirectory()
-  const preload = `data:text/javascript,${encodeURIComponent(killer(signal))}`
+  const preload = `data:text/javascript,${encodeURIComponent(killer(killing))}`
   const flags = ["--jobs=2", "--seed=1", "--json", `--out=${out}`]
   const child = spawn(process.execPath, ["--import", preload, launcher, "check", ...flags, ...args])
   const [stdout, stderr, [status]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")])

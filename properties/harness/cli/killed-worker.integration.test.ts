@@ -16,13 +16,14 @@ afterAll(() => {
 
 const example = (file) => packageFile(`examples/operator/${file}`)
 
+// The first tasks of a controller's check belong to its baseline, which decides no claim.
 it.each([
-  ["a controller", "examples/operator", ["-f", example("crd.yaml"), "-f", example("database.yaml")]],
-  ["a component", "examples/go-job", ["--without=job", "--spec-url=spec", "--no-examples", "--runs=10"]]
-])("the check of %s reports its finished runs after a worker is killed", async (_, source, flags) => {
+  ["a controller", "examples/operator", ["-f", example("crd.yaml"), "-f", example("database.yaml")], 5],
+  ["a component", "examples/go-job", ["--without=job", "--spec-url=spec", "--no-examples", "--runs=10"], 2]
+])("the check of %s reports its finished runs after a worker is killed", async (_, source, flags, task) => {
   const binary = join(directory, "program")
   expect((await inProcess("build", packageFile(source), "-o", binary)).status).toBe(0)
-  const { status, stderr, stdout } = await checkWithKilledWorker("SIGKILL", ...flags, "--", binary)
+  const { status, stderr, stdout } = await checkWithKilledWorker({ signal: "SIGKILL", task }, ...flags, "--", binary)
   expect(status, stdout + stderr).toBe(5)
   const { report } = JSON.parse(stdout)
   expect(report.sentence).toMatch(/^a worker .*SIGKILL/)

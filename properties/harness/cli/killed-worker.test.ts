@@ -3,7 +3,12 @@ import { packageFile } from "#harness/package-files.ts"
 import { checkWithKilledWorker } from "#properties/testing/killed-worker.ts"
 
 const check = async (signal, file) => {
-  const { status, stderr, stdout } = await checkWithKilledWorker(signal, "-f", packageFile(file), "--runs=60")
+  const { status, stderr, stdout } = await checkWithKilledWorker(
+    { signal, task: 2 },
+    "-f",
+    packageFile(file),
+    "--runs=60"
+  )
   expect(stdout, stderr).not.toBe("")
   return { status, ...JSON.parse(stdout) }
 }
