@@ -130,6 +130,7 @@ describe("limits", () => {
     ["a long YAML value", `a: ${long}`, "limit of 8 MiB"],
     ["deep JSON", `{"a":${"[".repeat(600)}${"]".repeat(600)}}`, "limit of 500 levels"],
     ["unclosed deep JSON", "[".repeat(2 << 20), "limit of 500 levels"],
+    ["circular YAML in brackets", "a: [&x [*x]]\n", "limit of 500 levels"],
     ["circular YAML", "a: &x\n  b: *x\n", "limit of 500 levels"],
     ["an endless record", `{\n"a": [\n${"1,\n".repeat(600_000)}`, "limit of 500,000"],
     ["blank lines", gzipSync("\n".repeat(1 << 20)), "limit of 100,000"],

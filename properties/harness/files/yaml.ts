@@ -12,6 +12,9 @@ const isBlank = (text: string): boolean => /^\s*(?:#|$)/.test(text)
 /** An item with an anchor cannot be parsed apart from the items that refer to it. */
 const hasAnchor = (text: string): boolean => /(?:^\s*-|:)\s+&\S/.test(text)
 
+/** An alias begins a value, also inside brackets. */
+const mayHaveAlias = (text: string): boolean => text.includes("&") && /[\s[{,:]\*\S/.test(text)
+
 /** js-yaml is about ten times as fast as the parser for manifests, which matters for a bundle. */
 const options = { schema: CORE_SCHEMA.withTags(mergeTag), maxDepth: inputLimits.nesting + 1 }
 
@@ -96,7 +99,7 @@ export class YamlReader implements RecordReader {
   #parse({ line, text }: Block): unknown {
     try {
       const value = load(text, options)
-      if (this.#hasAnchors) this.#expansion.add(value, `${this.#name}:${line}`)
+      if (mayHaveAlias(text)) this.#expansion.add(value, `${this.#name}:${line}`)
       return value
     } catch (error) {
       if (!(error instanceof YAMLException)) throw error

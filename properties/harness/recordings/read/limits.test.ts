@@ -28,6 +28,7 @@ describe.each([
     ["aliases of a long string", aliased("x".repeat(100_000), 700), /^f:\d+: .* more text/],
     ["the same over many documents", `${aliased("x".repeat(10_000), 700)}---\n`.repeat(9), /^f:1[34]: .* more text/],
     ["nested aliases", chain(30, (alias) => `[${alias}, ${alias}]`), /^f:\d+: .* more values/],
+    ["anchors in brackets", `a: [&a ${"x".repeat(100_000)}, ${"*a, ".repeat(700)}]\n`, /^f:1: .* more text/],
     ["nesting through aliases", chain(600, (alias) => `[${alias}]`), /^f:\d+: .* nested deeper/],
     ["an alias within its anchor", "a: 1\nb: &b [*b]", /^f:\d: .* nested deeper/],
     ["deep brackets", `a: 1\nb: ${"[".repeat(100_000)}`, /^f:2.* nest/],
@@ -48,6 +49,11 @@ it.each([
   ["nested merges", chain(30, (alias) => `{<<: [${alias}, ${alias}]}`), /^f:\d+: .* more values/]
 ])("a manifest is refused with %s", (_name, text, message) => {
   expect(() => parseDocuments(text, "f")).toThrow(message)
+})
+
+it("a record is refused with nested merges that multiply its values", () => {
+  const text = chain(30, (alias) => `{<<: ${alias}, left: ${alias}, right: ${alias}}`)
+  expect(() => recordsIn(text, "f")).toThrow(/^f:\d+: .* more values/)
 })
 
 describe("the pods of an application", () => {
