@@ -90,7 +90,7 @@ Input beyond a limit is refused with exit code 64.
 | Lines of one record or list item | ${number(inputLimits.recordLines)} |
 | One YAML document or list item | ${mebibytes(inputLimits.yamlDocument)} |
 | Entries in brackets in one YAML document | ${inputLimits.flowEntries.toLocaleString("en-US")} |
-| YAML aliases in one file; what they expand to | ${number(inputLimits.aliases)}; ${
+| YAML aliases in a manifest; what those of any file expand to | ${number(inputLimits.aliases)}; ${
   number(inputLimits.aliasedValues)} values, or ${mebibytes(inputLimits.aliasedSize)} |
 | Items in one list | ${number(inputLimits.listItems)} |
 | Nesting | ${inputLimits.nesting} levels |
