@@ -17,8 +17,9 @@ const fieldsOf = (value: Readonly<Record<string, unknown>>): ReadonlyMap<string,
 const isListOfScalars = (value: unknown): boolean => Array.isArray(value) && !value.some(isObject)
 
 const changes = (path: string, before: unknown, after: unknown): ReadonlyArray<Change> => {
+  if (before === after || JSON.stringify(before) === JSON.stringify(after)) return []
   if (!isObject(before) || !isObject(after) || (isListOfScalars(before) && isListOfScalars(after))) {
-    return JSON.stringify(before) === JSON.stringify(after) ? [] : [[path, before, after]]
+    return [[path, before, after]]
   }
   const [oldFields, newFields] = [fieldsOf(before), fieldsOf(after)]
   return [...new Set([...newFields.keys(), ...oldFields.keys()])].filter((field) => !isBookkeeping(field))

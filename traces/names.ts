@@ -97,9 +97,9 @@ export class Names {
   /** The text with stable names in place of uids and generated names. */
   of(text: string): string {
     // A provisioned volume is named "pvc-" and its claim's uid.
-    return text.replace(uid, (one, at: number) =>
+    const named = text.replace(uid, (one, at: number) =>
       this.#keepsGenerated && text[at - 1] === "-" ? one : this.#byUid.get(one) ?? one)
-      .replace(word, (one) => this.#generated.get(one) ?? one)
+    return this.#generated.size === 0 ? named : named.replace(word, (one) => this.#generated.get(one) ?? one)
   }
 
   #name(resource: string, { metadata }: Created): void {

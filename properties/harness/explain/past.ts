@@ -55,6 +55,13 @@ const coverageAt = ({ lines, segments = [] }: Timeline, { at_ms, seq }: Moment):
   return isInitial && seq + 1 < lines.length ? noCoverage() : segment.coverage.at(at_ms + (segment.start_ms ?? 0))
 }
 
+export interface PastOptions {
+  /** The seqs of the writes whose work is wanted. */
+  readonly noted?: ReadonlySet<number | undefined>
+  /** Following the components' rules takes most of the time. Without them, it is known what waits, but not why. */
+  readonly watchesComponents?: boolean
+}
+
 export class Past {
   readonly history: History
   /** The events up to the moment. */
@@ -74,8 +81,7 @@ export class Past {
   readonly #openWork = new Map<AnyComponent, ReadonlyArray<OpenWork>>()
   readonly #commits = new Map<string, Array<Line>>()
 
-  /** `noted` has the seqs of the writes whose work is wanted. */
-  constructor(trace: Timeline, moment: Moment, noted: ReadonlySet<number | undefined> = new Set()) {
+  constructor(trace: Timeline, moment: Moment, { noted = new Set(), watchesComponents = true }: PastOptions = {}) {
     const { at_ms, seq } = moment
     const coverage = coverageAt(trace, moment)
     const history = new History(undefined, coverage)
@@ -83,7 +89,7 @@ export class Past {
     this.lines = trace.lines.slice(0, seq + 1)
     history.epoch_ms = epochOf_ms(trace.lines)
     const shown = new Set(this.lines.flatMap(({ event }) => (isChange(event) ? event.resource : [])))
-    for (const component of componentsIn(this.lines[0], coverage, shown)) {
+    for (const component of watchesComponents ? componentsIn(this.lines[0], coverage, shown) : []) {
       this.watches.set(component, watchOf(history, component, "why"))
     }
     for (const { uses = [] } of Object.values(obstaclesByStep).flat()) {

@@ -56,20 +56,23 @@ const pastOf = (trace: Timeline, moment: Moment): Past => {
   const read = new Set(reads.map(({ uid }) => uid))
   const writes = trace.lines.filter((line) => isChange(line.event) && (read.has(line.entity) || line.seq === seq))
   const noted = new Set(writes.slice(-notedWrites_max).map((write) => write.seq))
-  return new Past({ ...trace, lines: withCurrentObjects(trace.lines) }, moment, noted)
+  return new Past({ ...trace, lines: withCurrentObjects(trace.lines) }, moment, { noted })
 }
 
 export const stuckInSnapshot = (snapshot: Timeline): Stuck => stuckIn(pastOf(snapshot, defaultMoment(snapshot)))
 
 /** The objects of another implementation's trace may lack any field, and a verdict must not depend on that. */
-const linksIn = (trace: Timeline, moment: Moment, find: (past: Past) => ReadonlyArray<Link>): ReadonlyArray<Link> => {
+const linksOrUnknown = (find: () => ReadonlyArray<Link>): ReadonlyArray<Link> => {
   try {
-    return find(pastOf(trace, moment))
+    return find()
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error)
     return [{ depth: 0, basis: "unknown", says: `No link is known: the rules cannot read this trace (${reason}).` }]
   }
 }
+
+const linksIn = (trace: Timeline, moment: Moment, find: (past: Past) => ReadonlyArray<Link>): ReadonlyArray<Link> =>
+  linksOrUnknown(() => find(pastOf(trace, moment)))
 
 /** The object must have been committed by that moment. */
 export const chainOfObject = (uid: string, trace: Timeline, moment: Moment): ReadonlyArray<Link> =>
@@ -91,7 +94,12 @@ const stuckObjects = (past: Past, chain: Chain): ReadonlyArray<ApiObject> => {
 }
 
 const stuckAt = (trace: Timeline, moment: Moment): ReadonlyArray<Link> =>
-  linksIn(trace, moment, (past) => {
+  linksOrUnknown(() => {
+    const ofObjects = new Past({ ...trace, lines: withCurrentObjects(trace.lines) }, moment, {
+      watchesComponents: false
+    })
+    if (stuckObjects(ofObjects, new Chain(ofObjects)).length === 0) return []
+    const past = pastOf(trace, moment)
     const chain = new Chain(past)
     for (const object of stuckObjects(past, chain).slice(0, subjects_max)) chain.explain(object)
     return chain.links

@@ -17,13 +17,18 @@ const numberedText_max = 100
 
 type Fields = Record<string, unknown>
 
-/** Returns the same object if no child changes. */
+/** Returns the same object if no child changes. The key of an item in a list is empty. */
 export const withChildren = <T extends object>(value: T, change: (child: unknown, key: string) => unknown): T => {
+  if (Array.isArray(value)) {
+    const items = value.map((item) => change(item, ""))
+    return items.every((item, index) => item === value[index]) ? value : (items as T)
+  }
   let copy: Fields | undefined
   for (const key in value) {
-    const child = change(value[key], key)
-    if (child === value[key]) continue
-    copy ??= (Array.isArray(value) ? [...value] : { ...value }) as Fields
+    const given = value[key]
+    const child = change(given, key)
+    if (child === given) continue
+    copy ??= { ...value } as Fields
     copy[key] = child
   }
   return (copy ?? value) as T
@@ -54,12 +59,12 @@ export class ContentStandIns {
   }
 
   /** At any depth, because templates and ControllerRevisions embed containers and metadata. */
-  #masked(value: unknown, key: string): unknown {
+  readonly #masked = (value: unknown, key: string): unknown => {
     if (typeof value !== "object" || value === null || key === "managedFields") return value
     if (key === "annotations") {
       return withChildren(value, (text, name) => (manifestAnnotations.has(name) ? this.textFor(text) : text))
     }
-    if (key !== "env" || !Array.isArray(value)) return withChildren(value, (child, name) => this.#masked(child, name))
+    if (key !== "env" || !Array.isArray(value)) return withChildren(value, this.#masked)
     return withChildren(value, (variable) => {
       if (!Predicate.isObject(variable) || this.#keeps(String(variable["name"]))) return variable
       return withChildren(variable, (text, name) => (name === "value" ? this.textFor(text) : text))
