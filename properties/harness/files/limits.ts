@@ -42,7 +42,8 @@ export const inputLimits = {
 const size = (limit: number): string => `${limit / MiB} MiB`
 const number = (limit: number): string => limit.toLocaleString("en-US")
 
-const limitMessages: Readonly<Record<keyof typeof inputLimits, string>> = {
+/** A function, because the first `toLocaleString` of a process takes over 10 ms. */
+const limitMessages = (): Readonly<Record<keyof typeof inputLimits, string>> => ({
   line: `a line or record is longer than the limit of ${size(inputLimits.line)}`,
   recordLines: `a record has more lines than the limit of ${number(inputLimits.recordLines)}`,
   yamlDocument: `a YAML document is longer than the limit of ${size(inputLimits.yamlDocument)}; use JSON`,
@@ -63,11 +64,11 @@ const limitMessages: Readonly<Record<keyof typeof inputLimits, string>> = {
   workloadPods: `the table has more pods than the limit of ${number(inputLimits.workloadPods)}; ` +
     "--pods-max N takes the first N",
   csvRow: `a row is longer than the limit of ${size(inputLimits.csvRow)}`
-}
+})
 
 /** `where` is "FILE" or "FILE:LINE". */
 export const overLimit = (limit: keyof typeof inputLimits, where: string): BadInput =>
-  new BadInput({ message: `${where}: ${limitMessages[limit]}` })
+  new BadInput({ message: `${where}: ${limitMessages()[limit]}` })
 
 const isDeeperThan = (value: object, levels: number): boolean => {
   if (levels === 0) return true

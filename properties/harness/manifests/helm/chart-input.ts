@@ -3,7 +3,7 @@ import { join } from "node:path"
 import { isDefinition, locate } from "#model/kinds/catalogue.ts"
 import { checkUnknownKind } from "#harness/manifests/application/kinds.ts"
 import { placed, type Prepared, type PrepareOptions } from "#harness/manifests/application/prepare.ts"
-import { type ChartVersion, type Deployed, deployWithHelm, type HelmSettings } from "#harness/manifests/helm/deploy.ts"
+import type { ChartVersion, Deployed, HelmSettings } from "#harness/manifests/helm/deploy.ts"
 import { BadInput } from "#harness/files/bad-input.ts"
 import { type ChartOptions, defaultRelease, renderChart, type RenderOptions } from "#harness/manifests/render/helm.ts"
 import type { Manifest } from "#harness/manifests/render/manifest.ts"
@@ -91,6 +91,8 @@ export const installed = async (
   renderer: ChartRenderer,
   settings: HelmSettings
 ): Promise<Deployed> => {
+  // It needs the whole simulator, which a mistake in other input should not wait for.
+  const { deployWithHelm } = await import("#harness/manifests/helm/deploy.ts")
   const deployed = await deployWithHelm(version, next, settings).catch((error: unknown) => {
     if (error instanceof BadInput) renderer.refuseProblem()
     throw error
