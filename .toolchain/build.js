@@ -1,10 +1,10 @@
 /**
  * Builds dist/.
  *
- *   dist/cli/  the command. Effect is bundled into it, since loading its modules one by one is slow. So is
- *              fast-check, so that a seed does not depend on the version in the user's project.
+ *   dist/cli/  the command. Most packages are bundled into it, since loading their modules one by one is slow.
+ *              fast-check is among them, so a seed does not depend on the version in the user's project.
  *   dist/lib/  what package.json exports: a module for each entry point, the chunks that they share, and the public
- *              declarations. All dependencies stay external, so that users share their Effect, XState and fast-check.
+ *              declarations. Effect, XState and fast-check stay external, so that users share their copies.
  *   dist/viewer/  the applications of the HTML pages; see build-viewer.js.
  *
  * Nothing is built again while the sources are unchanged. npm runs this script twice when it installs from a git URL.
@@ -23,22 +23,45 @@ import { buildViewer } from "./build-viewer.js"
 
 process.chdir(dirname(dirname(fileURLToPath(import.meta.url))))
 const manifest = JSON.parse(readFileSync("package.json", "utf8"))
-const dependencies = Object.keys(manifest.dependencies)
-const bundled = ["effect", "@effect/platform-node", "@effect/platform-node-shared", "fast-check", "pure-rand"]
 
 /** @param {ReadonlyArray<string>} packages */
 const importsOf = (packages) => packages.map((name) => new RegExp(`^${name}(/|$)`))
 const common = { platform: "node", transform: { target: "node26" } }
+/** Node decodes ASCII faster, and V8 keeps it in half the memory. */
+const commonOutput = { comments: false, charset: "ascii" }
 
-const buildCli = async () => {
-  await build({
-    ...common, input: "properties/main.ts",
-    external: importsOf(dependencies.filter((name) => !bundled.includes(name))),
-    output: { dir: "dist/cli", cleanDir: true, chunkFileNames: "[name]-[hash].js", comments: false }
-  })
-  const notices = bundled.map((name) => `${name}\n\n${readFileSync(`node_modules/${name}/LICENSE`, "utf8")}`)
-  writeFileSync("dist/cli/THIRD-PARTY-LICENSES.txt", notices.join("\n\n"))
+/** An import of node:http reads all its exports. Among them is WebSocket, which loads Node's whole HTTP client. */
+const httpWithoutClient = {
+  name: "http-without-client",
+  resolveId: (/** @type {string} */ id) => (id === "node:http" ? "\0http.cjs" : null),
+  load: (/** @type {string} */ id) => (id === "\0http.cjs" ? 'module.exports = process.getBuiltinModule("http")' : null)
 }
+
+/**
+ * Users' modules share XState with Plimsoll, and jiti loads its own files. The others are rarely loaded. re2js and
+ * unbash are bundled, and are installed only for the public declarations.
+ */
+const unbundled = ["xstate", "jiti", "protobufjs", "[a-z]+-proxy-agent"]
+
+/**
+ * Bundles, and writes the licences of the packages in the bundle.
+ * @param {import("rolldown").BuildOptions} options
+ */
+const bundle = async (options) => {
+  const { output } = await build(options)
+  const modules = output.flatMap((chunk) => chunk.moduleIds ?? [])
+  const packages = new Set(modules.flatMap((id) => /.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(id) ?? []))
+  const notices = [...packages].sort().map((cwd) => {
+    const [licence] = globSync("licen[cs]e*", { cwd, caseSensitiveMatch: false, absolute: true })
+    return `${cwd.split("node_modules/").at(-1)}\n\n${readFileSync(licence, "utf8")}`
+  })
+  writeFileSync(`${options.output.dir}/THIRD-PARTY-LICENSES.txt`, notices.join("\n\n"))
+}
+
+const buildCli = () => bundle({
+  ...common, input: "properties/main.ts", external: importsOf(unbundled), plugins: [httpWithoutClient],
+  output: { ...commonOutput, dir: "dist/cli", cleanDir: true, chunkFileNames: "[name]-[hash].js" }
+})
 
 const libraryEntries = Object.values(manifest.exports).flatMap((entry) => entry["plimsoll-source"]?.slice(2) ?? [])
 
@@ -50,13 +73,24 @@ const effectIndex = {
     : readFileSync("node_modules/effect/dist/index.js", "utf8").replaceAll(/"\.\/(.+?)\.js"/g, '"effect/$1"')
 }
 
-const buildLibrary = () => build({
-  ...common, preserveEntrySignatures: "strict", plugins: [effectIndex],
-  external: [/^effect\//, ...importsOf(dependencies.filter((name) => name !== "effect"))],
+const simulationEntry = "properties/harness/library/simulation"
+/** properties/harness/library/load-simulation.ts says why the source does not do this itself. */
+const simulationOnFirstUse = {
+  name: "simulation-on-first-use",
+  load: (/** @type {string} */ id) => !id.endsWith("load-simulation.ts") ? null : `
+    import { createRequire } from "node:module"
+    import { packageFile } from "#harness/package-files.ts"
+    export const loadSimulation = () => createRequire(import.meta.url)(packageFile("dist/lib/${simulationEntry}.js"))`
+}
+
+const buildLibrary = () => bundle({
+  ...common, preserveEntrySignatures: "strict", plugins: [effectIndex, httpWithoutClient, simulationOnFirstUse],
+  external: [/^effect\//, ...importsOf(["fast-check", ...unbundled])],
   treeshake: { moduleSideEffects: [{ test: /^effect\//, external: true, sideEffects: false }] },
   checks: { ineffectiveDynamicImport: false },
-  input: Object.fromEntries(libraryEntries.map((file) => [file.replace(/\.ts$/, ""), file])),
-  output: { dir: "dist/lib", chunkFileNames: "chunks/[name]-[hash].js", comments: false }
+  input: Object.fromEntries([...libraryEntries, `${simulationEntry}.ts`].map((file) => [file.slice(0, -3), file])),
+  // Vitest leaves .mjs files to Node even in a linked checkout, so `require` and `import` share one copy of each.
+  output: { ...commonOutput, dir: "dist/lib", chunkFileNames: "chunks/[name]-[hash].mjs" }
 })
 
 /** The aliases such as #model/ point at the source, which is not installed: they become relative paths. */

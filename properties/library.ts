@@ -1,5 +1,4 @@
 /** The entry point of `import … from "plimsoll"`. docs/reference/library.md describes it. */
-import { properties as all } from "#properties/kubernetes/all.ts"
 import type { CheckOptions, CheckResult } from "#harness/library/campaign-test.ts"
 import type { JudgeOptions, JudgeResult } from "#harness/library/judge-test.ts"
 import type { ScenarioOptions, ScenarioResult } from "#harness/library/scenario-test.ts"
@@ -7,10 +6,8 @@ import type { ClusterOptions, TestCluster } from "#harness/library/test-cluster.
 import type { ScenarioObject } from "#harness/scenario/schema.ts"
 import type { SessionVerdict } from "#harness/external/server/verdict.ts"
 import { shareLibrary } from "#harness/options/shared-library.ts"
-import type { Property } from "#properties/framework/property.ts"
 
-export { fault, inputOf, runInput, topology, workload } from "#harness/library/arbitraries.ts"
-export { holds } from "#harness/library/holds.ts"
+export { fault, holds, inputOf, properties, runInput, topology, workload } from "#harness/library/on-first-use.ts"
 export { Inconclusive, Violated } from "#harness/library/verdict-errors.ts"
 export type { Finding, Reason } from "#harness/library/verdict-errors.ts"
 export type { Fault } from "#model/events/faults.ts"
@@ -41,9 +38,6 @@ export type {
 
 // oxlint-disable-next-line import/no-self-import -- A scenario's modules import this one.
 shareLibrary(() => import("#properties/library.ts"))
-
-/** Every property that `plimsoll check` checks. */
-export const properties: ReadonlyArray<Property> = all
 
 export type { CheckOptions, CheckResult }
 

@@ -7,6 +7,7 @@ import { globSync } from "tinyglobby"
 import { beforeAll, describe, expect, it } from "vitest"
 import { newDirectory } from "#properties/testing/cli.ts"
 import { sourceCopy } from "#properties/testing/source-copy.ts"
+import { properties } from "#properties/kubernetes/all.ts"
 import { packageFile } from "#harness/package-files.ts"
 import { itUnlessSampled, sampleOf } from "#properties/testing/sample.ts"
 
@@ -126,6 +127,26 @@ describe("the tarball", () => {
     const program = `import("plimsoll/model/cluster.ts").catch(({ code }) => console.log(code))`
     writeFileSync(join(project, "internal.mjs"), program)
     expect(succeeds(project, outside, "node internal.mjs")).toBe("ERR_PACKAGE_PATH_NOT_EXPORTED\n")
+  })
+  it("loads the simulator at its first use, and shares it with a call that is still loading", () => {
+    writeFileSync(join(project, "first-use.mjs"), `
+      import assert from "node:assert/strict"
+      import { registerHooks } from "node:module"
+      import { inspect } from "node:util"
+      const loaded = []
+      registerHooks({ load: (url, context, next) => (loaded.push(url), next(url, context)) })
+      const isLoaded = () => loaded.some((url) => url.endsWith("/library/simulation.js"))
+      const { always, check, properties } = await import("plimsoll")
+      const own = always({ id: "own.named", says: "a pod has a name", each: "pods", check: () => true })
+      assert.equal(isLoaded(), false)
+      const checking = check({ properties: [own], only: [own.id], runs: 5 })
+      assert.match(inspect(properties), /id: '/)
+      assert.equal(isLoaded(), true)
+      assert.ok(Array.isArray(properties))
+      assert.equal([...properties].length, Object.keys(properties).length)
+      await checking
+      console.log([own].concat(properties).length - 1)`)
+    expect(Number(succeeds(project, outside, "node first-use.mjs"))).toBe(properties.length)
   })
   it("ends a campaign and its workers on SIGTERM", async () => {
     const child = spawn(join(project, plimsoll),

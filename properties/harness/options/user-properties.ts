@@ -1,5 +1,6 @@
 /** Loads the module of `--properties`, and reports its mistakes as the user's. */
 import { type Assumptions, joinedAssumptions } from "#model/events/assumptions.ts"
+import { isBuiltIn } from "#harness/checks/built-in.ts"
 import { withGuardedMonitor } from "#harness/checks/callbacks/constructors.ts"
 import { mistakeName } from "#harness/checks/callbacks/guard.ts"
 import type { Choice, Filter } from "#harness/checks/selection.ts"
@@ -52,7 +53,7 @@ export const validated = (given: Property, where: string): Property => {
   } catch (error) {
     fail(`cannot be started: ${error instanceof Error ? error.message : String(error)}`)
   }
-  return withGuardedMonitor(property)
+  return isBuiltIn(property) ? property : withGuardedMonitor(property)
 }
 
 const nesting_max = 4

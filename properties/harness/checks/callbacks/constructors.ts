@@ -7,7 +7,6 @@ import { callbacksOf } from "#properties/framework/property/observation.ts"
 import { traitNames } from "#properties/framework/property/traits.ts"
 import { everything, type Need } from "#properties/framework/required-events.ts"
 import * as guard from "#harness/checks/callbacks/guard.ts"
-import { isBuiltIn } from "#harness/checks/built-in.ts"
 
 type Kind = Property["kind"]
 type Fields = Readonly<Record<string, unknown>>
@@ -92,11 +91,11 @@ const guardedDeclaration = (declaration: Fields, owner: guard.Owner): Fields => 
 
 const guardedMakers = new WeakSet<Property["make"]>()
 
-/** Guards a hand-written monitor. Any other property is returned as it is. */
+/** Guards a user's hand-written monitor. A declared property is returned as it is. */
 export const withGuardedMonitor = (property: Property): Property => {
   const { make: given } = property
   if (typeof given !== "function" || guardedMakers.has(given)) return property
-  if (isBuiltIn(property) || callbacksOf(property) !== undefined) return property
+  if (callbacksOf(property) !== undefined) return property
   const guarded = <Given>(callback: Given, name: string): Given =>
     guard.guarded(callback, name, guard.anyValue, property)
   const guardedMake = guarded(given, "make")
