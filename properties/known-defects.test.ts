@@ -137,10 +137,11 @@ it("a near miss of no-active-pods-in-backoff: the Job has an outcome, or its sta
   const reported = (conditions) =>
     inBackOff({ active: 1 }).put(20_000, "jobs", job({ conditions })).check("job.status-matches-recent-pods")
   expect(reported([])).toBe("no-active-pods-in-backoff")
-  expect(reported([{ type: "FailureTarget", status: "True" }])).toContain("active, ready and terminating")
+  const failing = [{ type: "FailureTarget", status: "True" }]
+  expectNearMiss("no-active-pods-in-backoff", reported(failing)).toContain("active, ready and terminating")
   const late = (active) => inBackOff({ active }).checkUntilEnd("job.status-updated-promptly", 300_000)
   expect(late(0)).toBe("no-active-pods-in-backoff")
-  expect(late(2)).toContain("status.active")
+  expectNearMiss("no-active-pods-in-backoff", late(2)).toContain("status.active")
 })
 
 it("a near miss of taint-not-synced: the DaemonSet has changed since the taint", () => {
@@ -153,7 +154,7 @@ it("a near miss of taint-not-synced: the DaemonSet has changed since the taint",
     return outcomes.put(at_ms, "daemonsets", agent).check("daemon-set.converges")
   }
   expect(tainted(1_000, true)).toBe("taint-not-synced")
-  expect(tainted(60_000, true)).toContain("desiredNumberScheduled 1, expected 0")
+  expectNearMiss("taint-not-synced", tainted(60_000, true)).toContain("desiredNumberScheduled 1, expected 0")
   expect(tainted(60_000, false)).toContain("desiredNumberScheduled 1, expected 0")
 })
 

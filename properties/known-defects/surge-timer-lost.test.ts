@@ -3,6 +3,7 @@ import { epoch_ms } from "#model/limits.ts"
 import { History } from "#properties/framework/history.ts"
 import { surgeTimerLost } from "#properties/known-defects/surge-timer-lost.ts"
 import { Commits, lined, podOf } from "#properties/testing/history.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
 /** Each pod has its node and the second at which it became Ready. The DaemonSet last changed at `changed_s`. */
 const explainsAt = ({ changed_s = 100, now_s = 200 }, ...pods) => {
@@ -30,8 +31,8 @@ const explains = (...pods) => explainsAt({}, ...pods)
 
 it("only a surge pod loses its timer, and only to a pod that became Ready shortly before", () => {
   expect(explains(["a", 0], ["b", 95], ["a", 100])).toBe(true)
-  expect(explains(["a", 0], ["b", 70], ["a", 100])).toBe(false)
-  expect(explains(["b", 95], ["a", 100])).toBe(false)
+  expectNearMiss("surge-timer-lost", explains(["a", 0], ["b", 70], ["a", 100])).toBe(false)
+  expectNearMiss("surge-timer-lost", explains(["b", 95], ["a", 100])).toBe(false)
 })
 
 it("a near miss of surge-timer-lost: the pod is not available yet, or a change has caused a sync since then", () => {
@@ -41,6 +42,6 @@ it("a near miss of surge-timer-lost: the pod is not available yet, or a change h
     ["a", 100]
   ]
   expect(explainsAt({ changed_s: 110 }, ...pods)).toBe(true)
-  expect(explainsAt({ now_s: 105 }, ...pods)).toBe(false)
-  expect(explainsAt({ changed_s: 120 }, ...pods)).toBe(false)
+  expectNearMiss("surge-timer-lost", explainsAt({ now_s: 105 }, ...pods)).toBe(false)
+  expectNearMiss("surge-timer-lost", explainsAt({ changed_s: 120 }, ...pods)).toBe(false)
 })

@@ -115,4 +115,24 @@ describe("a ReplicaSet may lack its pod", () => {
     expect(naming("higher")).toBe("missing-priority-class")
     expectNearMiss("missing-priority-class", naming("high")).toContain(violation)
   })
+  it("only if Pod Security enforces a level in its own namespace", () => {
+    const labelled = (name, mode, level) => {
+      const security = { [`pod-security.kubernetes.io/${mode}`]: level }
+      return beside("namespaces", objectOf("Namespace", name, {}, { labels: security }))
+    }
+    expect(labelled("default", "enforce", "restricted")).toBe("admission")
+    expectNearMiss("admission", labelled("default", "enforce", "privileged")).toContain(violation)
+    expectNearMiss("admission", labelled("default", "warn", "restricted")).toContain(violation)
+    expectNearMiss("admission", labelled("other", "enforce", "restricted")).toContain(violation)
+  })
+  it("only if the API server would add a key to a selector that has it already", () => {
+    const spreading = (matchLabels, ...matchLabelKeys) => {
+      const topologySpreadConstraints = [{ topologyKey: "zone", labelSelector: { matchLabels }, matchLabelKeys }]
+      return beside("nodes", objectOf("Node", "one"), { topologySpreadConstraints })
+    }
+    expect(spreading({ app: "web" }, "app")).toBe("invalid-template")
+    expectNearMiss("invalid-template", spreading({ tier: "front" }, "app")).toContain(violation)
+    // The pod has no label with this key, so the API server adds nothing.
+    expectNearMiss("invalid-template", spreading({ tier: "front" }, "tier")).toContain(violation)
+  })
 })

@@ -116,7 +116,7 @@ it("a DaemonSet may miss a Node that returns to its pod, but not one that needs 
       .put(30_000, "nodes", objectOf("Node", "one"))
       .check("daemon-set.converges")
   expect(withPodOn("one")).toBe("taint-not-synced")
-  expect(withPodOn("other")).toContain("expected 1")
+  expectNearMiss("taint-not-synced", withPodOn("other")).toContain("expected 1")
 })
 
 it("a DaemonSet may keep a failed pod only if its Node has returned since the last sync", () => {

@@ -121,3 +121,44 @@ it("a real kubelet may start a static pod in a shutdown only if its manifest ret
   expect(startedAfter([...written, forgotten, started, evicted, forgotten])).toContain("isNotShuttingDown")
   expect(startedAfter([...written, forgotten], false)).toContain("isNotShuttingDown")
 })
+
+it("a ResourceSlice may lack a repaired device only while the kubelet of its own node is down", () => {
+  const spec = { driver: "d", nodeName: "n", pool: { name: "n" } }
+  const slice = objectOf("ResourceSlice", "gpus", { spec }, { namespace: undefined })
+  const repairedAfter = (...events) =>
+    after(
+      new Outcomes({ limits: { resources: ["resourceclaims"] } }).put(0, "resourceslices", slice),
+      kubeletStarts(),
+      ofMachine("process.started", { process: "kubelet/other" }),
+      ...events,
+      ofMachine("device.repaired", { driver: "d", name: "gpu-0" }, 2_000)
+    ).check("kubelet.slice-lists-healthy-devices")
+  const crashOf = (process) => ofMachine("process.crashed", { process }, 1_000)
+  const violation = "lacks the repaired device gpu-0"
+  expect(repairedAfter(crashOf("kubelet/n"))).toBe("driver-not-running")
+  expectNearMiss("driver-not-running", repairedAfter(crashOf("kubelet/n"), kubeletStarts(1_500))).toContain(violation)
+  expectNearMiss("driver-not-running", repairedAfter(crashOf("kubelet/other"))).toContain(violation)
+})
+
+it("the victim of an OOM kill goes unchecked only if the trace lacks its pod or its Node's memory", () => {
+  const using = (podUid, memory_mib) => [
+    ofRuntime("container.created", podUid, { ...identity, podUid, program: { kind: "server", memory_mib } }),
+    ofRuntime("container.started", podUid, { ...identity, podUid })
+  ]
+  const bestEffort = (name) => ({ ...podWith({}, { name, uid: name }), status: { qosClass: "BestEffort" } })
+  const killed = { ...identity, podUid: "small", reason: "oomKilled", byNode: true, finished_ms: 1_000 }
+  const smallKilled = (capacity, ...pods) =>
+    after(
+      new Outcomes().put(0, "nodes", objectOf("Node", "n", { status: { capacity } })).put(0, "pods", ...pods),
+      ...using("small", 100),
+      ...using("large", 1_000),
+      ofRuntime("container.exited", "small", killed, 1_000)
+    )
+      .put(10_000, "leases", objectOf("Lease", "n"))
+      .check("container-runtime.oom-victim-has-highest-score")
+  const small = bestEffort("small")
+  const large = bestEffort("large")
+  expect(smallKilled({}, small, large)).toBe("score-unknown")
+  expect(smallKilled({ memory: "1Gi" }, large)).toBe("score-unknown")
+  expectNearMiss("score-unknown", smallKilled({ memory: "1Gi" }, small, large)).toContain("but main of pod large has")
+})

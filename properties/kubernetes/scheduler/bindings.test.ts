@@ -149,9 +149,12 @@ describe("concurrent bindings of spread pods", () => {
   it.each(["aa", "aaab", "baaa"])("have no valid order for %s", (nodes) => {
     expect(outcome([...nodes])).toContain("topology spread")
   })
-  it("are exempt if a failed binding may have been counted", () => {
-    const trace = cluster().pod("q", { nodeName: "a" }).pod("p", spread).pod("r", spread).wait()
-    expect(trace.failToBind("r").bind("p", "a").check("topology-spread-respected")).toBe("pods-in-flight")
+  it("are exempt only if a failed binding may have been counted", () => {
+    const skewed = (trace) => trace.bind("p", "a").check("topology-spread-respected")
+    const beside = (other) => cluster().pod("q", { nodeName: "a" }).pod("p", spread).pod("r", other).wait()
+    expect(skewed(beside(spread).failToBind("r"))).toBe("pods-in-flight")
+    expectNearMiss("pods-in-flight", skewed(beside(spread))).toContain("topology spread")
+    expectNearMiss("pods-in-flight", skewed(beside({ app: "db" }).failToBind("r"))).toContain("topology spread")
   })
 })
 

@@ -59,3 +59,19 @@ it("a pod may sleep beside a feasible node only if it would be the first to matc
   expect(sleeping({ podAffinity: required })).toBe("awaits-resync")
   expect(sleeping({ podAntiAffinity: required })).toContain("has been feasible")
 })
+
+it("a pod may be popped before an older one only from a queue of more than 300, and only at the same priority", () => {
+  const newestPopped = (length, firstPriority = 0) => {
+    const outcomes = new Outcomes()
+    for (let number = 1; number <= length; number++) {
+      const priority = number === 1 ? firstPriority : 0
+      outcomes.event(number, scheduler, { type: "schedulingQueue.added", priority }, `pod-${number}`, "active")
+    }
+    return outcomes
+      .event(1_000, scheduler, { type: "schedulingQueue.popped" }, `pod-${length}`, "inFlight")
+      .check("scheduler.queue-priority-order")
+  }
+  expect(newestPopped(301)).toBe("long-queue")
+  expectNearMiss("long-queue", newestPopped(300)).toContain("which has waited longer")
+  expectNearMiss("long-queue", newestPopped(301, 10)).toContain("before one of 10")
+})

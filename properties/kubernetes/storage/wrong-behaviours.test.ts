@@ -9,7 +9,7 @@ import {
   selectedNode
 } from "#model/objects/volume-constants.ts"
 import { expectNearMiss } from "#properties/testing/near-miss.ts"
-import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
+import { manager, objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const hour_ms = 3_600_000
 const accessModes = ["ReadWriteOnce"]
@@ -161,4 +161,83 @@ describe("the selected node of a claim", () => {
     expectNearMiss("volumes-changed", givenUpAfter(selecting("a"))).toContain("stopped waiting")
     expect(givenUpAfter(selecting("b"), claimOf(), selecting("a"))).toContain("stopped waiting")
   })
+})
+
+it("a claim may stay Pending only if the volume that it names is missing, taken or too small", () => {
+  const beside = (...volumes) =>
+    new Outcomes()
+      .led()
+      .put(0, "storageclasses", classOf(driver, "Immediate"))
+      .put(0, "persistentvolumes", ...volumes)
+      .put(0, "persistentvolumeclaims", claimOf({ volumeName: "disk" }))
+      .check("persistent-volume.immediate-claim-bound", hour_ms)
+  const small = { capacity: { storage: "1Gi" } }
+  expect(beside()).toBe("unusable-volume")
+  expect(beside(volumeOf(small))).toBe("unusable-volume")
+  expect(beside(volumeOf({ claimRef: { ...claimRef, uid: "earlier" } }))).toBe("unusable-volume")
+  expectNearMiss("unusable-volume", beside(volumeOf())).toContain("expected Bound")
+  // The binder does not compare a claim with a volume that is reserved for it.
+  expectNearMiss("unusable-volume", beside(volumeOf({ ...small, claimRef }))).toContain("expected Bound")
+})
+
+it("a claim may be bound before its first pod only if the binder had not observed its class", () => {
+  const resource = "storageclasses"
+  const classRevision = 3
+  const boundWithClassesAt = (resourceVersion) =>
+    new Outcomes()
+      .led()
+      .put(0, resource, classOf(noProvisioner, "WaitForFirstConsumer"))
+      .event(1, manager, { type: "reflector.listed", resource, resourceVersion }, resource)
+      .put(2, "persistentvolumes", volumeOf())
+      .put(2, "persistentvolumeclaims", claimOf())
+      .write(3, "update", "persistentvolumes", volumeOf({ claimRef }))
+      .check("persistent-volume.delayed-binding-waits-for-pod")
+  expect(boundWithClassesAt(classRevision - 1)).toBe("class-not-observed")
+  expectNearMiss("class-not-observed", boundWithClassesAt(classRevision)).toContain("before any pod used it")
+})
+
+it("a claim may lack its finalizer only in a cluster that has never started a driver", () => {
+  const afterDriver = (...types) => {
+    const outcomes = new Outcomes().led()
+    for (const type of types) outcomes.event(0, "machine/cp-0", { type, process: "csi-driver/0" })
+    return outcomes.put(1_000, "persistentvolumeclaims", claimOf()).check("volume-protection.claim-handled-promptly")
+  }
+  const violation = "lacks kubernetes.io/pvc-protection"
+  expect(afterDriver()).toBe("no-storage")
+  expectNearMiss("no-storage", afterDriver("process.started")).toContain(violation)
+  expectNearMiss("no-storage", afterDriver("process.started", "process.stopped")).toContain(violation)
+})
+
+it("a pod may get no machine only if its claim would keep it from every node", () => {
+  const capacity = { cpu: "4", memory: "4Gi", pods: "9" }
+  const cloud = { groups: [{ name: "pool", zone: "a", capacity, size_min: 0, size_max: 1 }], quota: 1 }
+  const pendingWith = (mode, ...claims) =>
+    new Outcomes({ limits: { cloud } })
+      .led()
+      .put(0, "storageclasses", classOf(driver, mode))
+      .put(0, "persistentvolumeclaims", ...claims)
+      .put(0, "pods", podOf())
+      .check("node-group.pending-pod-gets-machine", hour_ms)
+  const terminating = claimOf({}, { deletionTimestamp: "2026-01-01T00:00:00Z" })
+  const violation = "would fit on a machine of pool"
+  expect(pendingWith("WaitForFirstConsumer")).toBe("claim-unusable")
+  expect(pendingWith("WaitForFirstConsumer", terminating)).toBe("claim-unusable")
+  expect(pendingWith("Immediate", claimOf())).toBe("claim-unusable")
+  expectNearMiss("claim-unusable", pendingWith("WaitForFirstConsumer", claimOf())).toContain(violation)
+  expectNearMiss("claim-unusable", pendingWith("Immediate", claimOf({}, {}, "Bound"))).toContain(violation)
+})
+
+it("a mounted volume may be detached from a healthy Node only if that is a new Node which has not reported it", () => {
+  const node = (uid, volumesInUse) => objectOf("Node", "a", { status: { ...nodeOf().status, volumesInUse } }, { uid })
+  const inUse = [`kubernetes.io/csi/${driver}^disk`]
+  const detachedFrom = (current) =>
+    new Outcomes()
+      .put(0, "nodes", node("old", inUse))
+      .event(0, "storage/array", { type: "volume.mounted", node: "a", podUid: "web", volume: "data" }, "disk")
+      .put(1_000, "nodes", current)
+      .event(2_000, "storage/array", { type: "volume.detached", node: "a" }, "disk")
+      .check("storage.force-detach-justified")
+  expect(detachedFrom(node("new", []))).toBe("recreated-object")
+  expectNearMiss("recreated-object", detachedFrom(node("new", inUse))).toContain("from healthy node a")
+  expectNearMiss("recreated-object", detachedFrom(node("old", []))).toContain("from healthy node a")
 })

@@ -85,3 +85,10 @@ it("a target stays at zero if the status write of that scaling fails", () => {
   const exempted = Object.keys(cases["case.end-state-reached"].exempted)
   expect([broken, exempted]).toEqual([undefined, ["scaling-to-zero-forgotten"]])
 })
+
+it("a target that stays at zero is a violation if no status write has failed", () => {
+  const input = inputFor("An average scales up from zero")
+  const parts = { horizontalPodAutoscaler: { scalesFromZero: () => false } }
+  const { broken } = checked(input, { properties: outcomeProperties, parts })
+  expectNearMiss("scaling-to-zero-forgotten", broken?.id).toBe("case.end-state-reached")
+})

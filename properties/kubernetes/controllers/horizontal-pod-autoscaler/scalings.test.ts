@@ -3,6 +3,7 @@ import { expect, it } from "vitest"
 import { epoch_ms } from "#model/limits.ts"
 import { timeOf } from "#model/objects/time.ts"
 import { externalActor } from "#properties/framework/history/clients.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
 import { objectOf, Outcomes } from "#properties/testing/outcomes.ts"
 
 const id = "horizontal-pod-autoscaler.scaling-justified"
@@ -100,9 +101,28 @@ it("an autoscaler that reads the metrics and never scales does not follow its lo
   expect(idleAt(150)).toContain("expected 6")
 })
 
-it("a write after a very long fault is counted as unchecked", () => {
+it("an autoscaler may ignore its load only if another one selects the same pods", () => {
+  const besideAutoscalerOf = (matchLabels) => {
+    const workload = objectOf("ReplicaSet", "other", { spec: { replicas: 0, selector: { matchLabels } } })
+    const { spec } = autoscaler({ scaleTargetRef: { apiVersion: "apps/v1", kind: "ReplicaSet", name: "other" } })
+    return new Trace()
+      .put(0, "replicasets", workload)
+      .put(0, "horizontalpodautoscalers", objectOf("HorizontalPodAutoscaler", "other", { spec }))
+      .read(60, 150)
+      .check("horizontal-pod-autoscaler.follows-load", 1_000)
+  }
+  expect(besideAutoscalerOf(labels)).toBe("pods-of-several-autoscalers")
+  expectNearMiss("pods-of-several-autoscalers", besideAutoscalerOf({ app: "db" })).toContain("expected 6")
+})
+
+it("a wrong write goes unchecked only after a fault that is too long to try all views", () => {
   const fault = { id: 1, type: "process.pause", process: "api-server/0" }
-  const trace = new Trace().event(30_000, "world", { type: "fault.injected", fault })
-  for (let at_s = 60; at_s <= 3_000; at_s += 15) trace.read(at_s, 150)
-  expect(trace.scale(3_000, 6).check(id)).toBe("too-many-views")
+  const tooHighAfter = (readings) => {
+    const trace = new Trace().event(30_000, "world", { type: "fault.injected", fault })
+    const end_s = 45 + 15 * readings
+    for (let at_s = 60; at_s <= end_s; at_s += 15) trace.read(at_s, 150)
+    return trace.scale(end_s, 7).check(id)
+  }
+  expect(tooHighAfter(120)).toBe("too-many-views")
+  expectNearMiss("too-many-views", tooHighAfter(100)).toContain(notNormalized)
 })
