@@ -54,7 +54,7 @@ const enoughOf = (nodes: number): number => {
 const enoughNodesAreEvaluated = always({
   id: "scheduler.enough-nodes-evaluated",
   says: "the scheduler evaluates nodes until it has found enough feasible ones or has evaluated all",
-  trust: { unchecked: "how many nodes it evaluated and found feasible: below a hundred nodes that follows from its "
+  trust: { unchecked: "how many nodes it evaluated and found feasible: up to a hundred nodes that follows from its "
     + "snapshot; above that, no event shows where its search began" },
   invariants: [65], each: ["scheduling.placed", "scheduling.failed"], ...ofAttempts,
   check: (event, context) => {

@@ -14,7 +14,7 @@ const sharesClaim = (pod: Pod, other: Pod): boolean => claimsOf(pod).some((key) 
 
 /** The trace lacks the state of the pod that the cycle read. */
 const podUnknown: Exemption = { name: "pod-unknown" }
-/** In a large cluster the scheduler stops at a sample of the feasible nodes. */
+/** In a cluster of more than 100 nodes the scheduler may stop at a sample of the feasible nodes. */
 const largeCluster: Exemption = { name: "large-cluster" }
 /** The trace does not show which states of the pod's claims and volumes the cycle read. */
 const claimsUncertain: Exemption = { name: "claims-uncertain" }
@@ -26,7 +26,7 @@ export const expectedCycle = (
   const pod = history.at(revision).pods.get(uid)
   const snapshot = snapshots.of(actor)
   if (pod === undefined) return podUnknown
-  if (snapshot.nodes.size >= feasibleNodes_min) return largeCluster
+  if (snapshot.nodes.size > feasibleNodes_min) return largeCluster
   if (hasDeviceClaims(pod)) return claimsUncertain
   let around = snapshots.around(actor, pod, revision)
   if (hasClaims(pod)) {

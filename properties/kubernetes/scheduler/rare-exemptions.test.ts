@@ -75,3 +75,21 @@ it("a pod may be popped before an older one only from a queue of more than 300, 
   expectNearMiss("long-queue", newestPopped(300)).toContain("which has waited longer")
   expectNearMiss("long-queue", newestPopped(301, 10)).toContain("before one of 10")
 })
+
+it("a cycle may leave out a feasible node only in a cluster of more than 100", () => {
+  const status = { allocatable: { pods: "1", cpu: "0", memory: "0" } }
+  const cached = { allocatable: { pods: 1, cpu: 0, memory: 0 }, unschedulable: false, taints: [], labels: {} }
+  const skippingOneOf = (nodes) => {
+    const outcomes = new Outcomes().put(0, "pods", pod())
+    for (let number = 1; number <= nodes; number++) {
+      const name = `node-${number}`
+      outcomes
+        .put(0, "nodes", objectOf("Node", name, { status }))
+        .event(0, scheduler, { type: "schedulerNode.changed", ...cached, revision: revision + number }, name)
+    }
+    const placed = { type: "scheduling.placed", uid: "web", node: "node-1", evaluated: nodes - 1, feasible: nodes - 1 }
+    return outcomes.event(1, scheduler, began).event(1, scheduler, placed).check("scheduler.filter-results-correct")
+  }
+  expect(skippingOneOf(101)).toBe("large-cluster")
+  expectNearMiss("large-cluster", skippingOneOf(100)).toContain("expected 100 of 100")
+})
