@@ -1,7 +1,9 @@
 /** The queue uses the committed priorities and keeps its deadlines, which a pause only postpones. */
 import { describe, expect, it } from "vitest"
-import { broken, Commits, type Given, named, podOf } from "#properties/testing/history.ts"
-import { slow } from "#properties/framework/history/bounds.ts"
+import { broken, Commits, named, podOf } from "#properties/testing/history.ts"
+import { expectNearMiss } from "#properties/testing/near-miss.ts"
+import { Outcomes } from "#properties/testing/outcomes.ts"
+import { request_ms, slow } from "#properties/framework/history/bounds.ts"
 import { properties } from "#properties/kubernetes/scheduler.ts"
 
 it("a pod is queued with the priority that it has", () => {
@@ -13,20 +15,34 @@ it("a pod is queued with the priority that it has", () => {
   expect(queued(0)).toContain("expected 10")
 })
 
-describe.each([
-  ["scheduler.unschedulable-pod-flushed", "unschedulable", 330_000],
-  ["scheduler.backoff-ends-on-time", "backoff", 11_000]
-])("%s", (name, state, within_ms) => {
+describe("an overdue pod after a pause", () => {
+  const actor = "scheduler/0"
   const resumed_ms = 1_000_000
-  const added = (at_ms: number): Given =>
-    [at_ms, "scheduler/0", { type: "schedulingQueue.added", priority: 0 }, `at-${at_ms}`, "active"]
-  const liesAfterAPause = (ms: number): string | undefined => broken(named(properties, name), [
-    [0, "scheduler/0", { type: "schedulingQueue.returned", reason: "unschedulable", failures: 1 }, "u", state],
-    [1, "machine/cp-0", { type: "process.paused", process: "scheduler/0" }],
-    [resumed_ms, "machine/cp-0", { type: "process.resumed", process: "scheduler/0" }],
-    added(resumed_ms), added(resumed_ms + ms)])
-  it("counts again from the end of a pause", () => expect(liesAfterAPause(within_ms)).toBeUndefined())
-  it("applies again after that", () => expect(liesAfterAPause(slow(within_ms) + 1)).toContain("scheduler/0"))
+  const returned = { type: "schedulingQueue.returned", reason: "unschedulable", failures: 1 }
+  const stillQueued = (state: string, wait_ms: number, start = new Outcomes()): Outcomes =>
+    start
+      .event(0, actor, returned, "u", state)
+      .event(1, "machine/cp-0", { type: "process.paused", process: actor })
+      .event(resumed_ms, "machine/cp-0", { type: "process.resumed", process: actor })
+      .event(resumed_ms + wait_ms, actor, { type: "schedulingQueue.added", priority: 0 }, "other", "active")
+
+  it.each([
+    ["scheduler.unschedulable-pod-flushed", "unschedulable", 30_000],
+    ["scheduler.backoff-ends-on-time", "backoff", 1_000]
+  ])("is exempt from %s only for one period of the timer", (id, state, period_ms) => {
+    const limit_ms = slow(period_ms) + request_ms
+    expect(stillQueued(state, limit_ms).check(id)).toBe("recent-pause")
+    expectNearMiss("recent-pause", stillQueued(state, limit_ms + 1).check(id)).toContain(`kept pod u in ${state}`)
+  })
+  it("has longer only if it is preempting", () => {
+    const afterPreemptionBy = (uid: string, wait_ms: number): string => {
+      const preempting = new Outcomes().event(0, actor, { type: "preemption.began", victims: [] }, uid)
+      return stillQueued("unschedulable", wait_ms, preempting).check("scheduler.unschedulable-pod-flushed")
+    }
+    expect(afterPreemptionBy("u", 300_000)).toBe("recent-pause")
+    expectNearMiss("recent-pause", afterPreemptionBy("other", 300_000)).toContain("kept pod u")
+    expectNearMiss("recent-pause", afterPreemptionBy("u", 420_000)).toContain("kept pod u")
+  })
 })
 
 it("a scheduler may idle until it has listed the Namespaces, and no longer", () => {

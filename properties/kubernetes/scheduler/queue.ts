@@ -137,11 +137,19 @@ const popsByPriority = always("scheduler.queue-priority-order",
 const runningFor_ms = ({ processes }: History, { actor, at_ms }: Line): number =>
   at_ms - (processes.get(actor)?.since_ms ?? -Infinity)
 
-/** Checks at each of a queue's events that no pod is overdue in that sub-queue, on the scheduler's clock. */
-const leavesInTime = (state: string, stay_ms: number, due_ms: (pod: Queued) => number) => (history: History) => {
+/**
+ * Checks at each of a queue's events that no pod is overdue in that sub-queue, on the scheduler's clock. A timer with
+ * that period moves all overdue pods, so a pause does not restart their stay.
+ * Source: Run in backend/queue/scheduling_queue.go, v1.36.
+ */
+const leavesInTime = (state: string, period_ms: number, due_ms: (pod: Queued) => number) => (history: History) => {
   const queues = new Queues()
+  /** The timer skips a pod until its preemption has ended, and a pause may have interrupted that. */
+  const preemptors = new Set<string>()
   return (line: Line): MonitorResult => {
-    const { actor, clock_ms, entity } = line
+    const { actor, clock_ms, entity, event } = line
+    if (event.type === "preemption.began") return void preemptors.add(entity)
+    if (event.type === "schedulingQueue.popped") preemptors.delete(entity)
     const pods = queues.byActor.get(actor)?.pods ?? new Map<string, Queued>()
     const own = pods.get(entity)
     // Most pods are active or in flight.
@@ -151,7 +159,8 @@ const leavesInTime = (state: string, stay_ms: number, due_ms: (pod: Queued) => n
     const late = checked.find(([, pod]) => pod.state === state && clock_ms > due_ms(pod) + request_ms)
     queues.line(line)
     if (late === undefined) return own?.state === state ? satisfied : undefined
-    return runningFor_ms(history, line) <= slow(stay_ms) ? recentPause
+    const recovery_ms = preemptors.has(late[0]) ? flush_ms : period_ms
+    return runningFor_ms(history, line) <= slow(recovery_ms) + request_ms ? recentPause
       : about([history.now.pods.known(late[0])],
         `${actor} kept pod ${late[0]} in ${state} for ${Math.round(clock_ms - late[1].returned_ms)} ms; expected at `
         + `most ${Math.round(due_ms(late[1]) - late[1].returned_ms)} ms`)
@@ -160,7 +169,7 @@ const leavesInTime = (state: string, stay_ms: number, due_ms: (pod: Queued) => n
 
 const backoffEnds = always("scheduler.backoff-ends-on-time",
   "a pod leaves the backoff queue at most 1 s after its backoff ends", [68],
-  leavesInTime("backoff", limits.podMaxBackoff_ms + limits.backoffOrderingWindow_ms,
+  leavesInTime("backoff", limits.backoffOrderingWindow_ms,
     ({ backoffUntil_ms }) => backoffUntil_ms + limits.backoffOrderingWindow_ms), queueEvents, {
       trust: { taken: "which pods are in backoff, checked only when its queue emits an event: a pod that fits must "
         + "be bound, whatever the scheduler reports" }
@@ -168,10 +177,11 @@ const backoffEnds = always("scheduler.backoff-ends-on-time",
 
 const unschedulableIsFlushed = always("scheduler.unschedulable-pod-flushed",
   "an unschedulable pod is retried within 5 min 30 s", [68],
-  leavesInTime("unschedulable", flush_ms, ({ returned_ms }) => returned_ms + flush_ms), queueEvents, {
-    trust: { taken: "which pods are unschedulable, checked only when its queue emits an event: a pod that fits must "
-      + "be bound, whatever the scheduler reports" }
-  })
+  leavesInTime("unschedulable", limits.unschedulableFlushPeriod_ms,
+    ({ returned_ms }) => returned_ms + flush_ms), [...queueEvents, "preemption.began"], {
+      trust: { taken: "which pods are unschedulable, checked only when its queue emits an event: a pod that fits must "
+        + "be bound, whatever the scheduler reports" }
+    })
 
 /** A scheduler that has lost its Lease, or is stopping, begins no new work. */
 const leads = ({ able }: History, actor: string, { hasLed }: Queue): boolean =>
