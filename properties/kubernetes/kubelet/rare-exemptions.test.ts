@@ -162,3 +162,19 @@ it("the victim of an OOM kill goes unchecked only if the trace lacks its pod or 
   expect(smallKilled({ memory: "1Gi" }, large)).toBe("score-unknown")
   expectNearMiss("score-unknown", smallKilled({ memory: "1Gi" }, small, large)).toContain("but main of pod large has")
 })
+
+it("a shutdown may continue late only just after its own kubelet has resumed", () => {
+  const allowedAfterPause = (process, resumed_ms) =>
+    after(
+      new Outcomes(),
+      kubeletStarts(),
+      ofKubelet("shutdown.began", "n"),
+      ofMachine("process.paused", { process }),
+      ofMachine("process.resumed", { process }, resumed_ms),
+      ofKubelet("shutdown.allowed", "n", {}, 20_000)
+    ).check("kubelet.shutdown-prompt-and-complete")
+  const violation = "continued its shutdown 20000 ms after"
+  expect(allowedAfterPause("kubelet/n", 15_000)).toBe("kubelet-paused")
+  expectNearMiss("kubelet-paused", allowedAfterPause("kubelet/n", 14_000)).toContain(violation)
+  expectNearMiss("kubelet-paused", allowedAfterPause("kube-proxy/n", 15_000)).toContain(violation)
+})

@@ -25,7 +25,7 @@ const remaining = (history: History, kubelet: string): ReadonlyArray<string> => 
 /** The kubelet waits for a pod until it has terminated. A pod that it no longer knew is in the state "none". */
 const isAwaited = ({ state }: Worker): boolean => state === "syncing" || state === "terminating"
 
-/** A paused process runs no timer, so every step of it is late. */
+/** A paused process runs no timer, so it takes an overdue step only once it has resumed. */
 const paused = { name: "kubelet-paused", aliasOf: "process-paused" }
 
 const blockedWorker = {
@@ -155,7 +155,7 @@ const proceedsPromptly = always({
     if (skipped !== undefined) return `allowed the shutdown but never terminated pod ${skipped}`
     const group = last("shutdown.advanced")
     const began = group ?? last("shutdown.began") ?? line
-    if (wasPaused(history, actor, began.at_ms)) return paused
+    if (wasPaused(history, actor, Math.max(began.at_ms, line.at_ms - prompt_ms))) return paused
     // A real kubelet shows that it has reached a group only when it stops the first of its pods.
     const isDelayed = event.type === "shutdown.advanced" && isRealKubelet(history)
       && event.pods.every((uid) => wasBusy(history, uid, history.at_ms))
