@@ -65,20 +65,44 @@ const versionsOf = ({ configMap, secret }: Source, namespace: string, { now }: C
 const namespaceOf = ({ podUid }: LineOf<"files.read">["event"], { now }: Context): string =>
   now.pods.known(podUid)!.metadata.namespace
 
+/** For each source, the data that the kubelet can have read. A missing object has none. */
+const possibleData = (event: LineOf<"files.read">["event"], context: Context): ReadonlyArray<ReadonlyArray<Files>> => {
+  const namespace = namespaceOf(event, context)
+  return sourcesIn(event, context).map((source) => [...versionsOf(source, namespace, context), {}])
+}
+
+const combinations_max = 1_000 // ASSUMED: nine objects that never change.
+
+const hasTooManyCombinations = (choices: ReadonlyArray<ReadonlyArray<Files>>): boolean => {
+  const ofObjects = choices.filter((versions) => versions.length > 1)
+  const count = ofObjects.reduce((product, versions) => product * versions.length, 1)
+  return ofObjects.length > 1 && count > combinations_max
+}
+
+/** Yields every way to take one item from each list. */
+function* combinationsOf<T>(lists: ReadonlyArray<ReadonlyArray<T>>): Generator<ReadonlyArray<T>> {
+  const [first, ...others] = lists
+  if (first === undefined) return yield []
+  for (const rest of combinationsOf(others)) {
+    for (const item of first) yield [item, ...rest]
+  }
+}
+
+/** A kubelet reads each source at a different time, so it may combine any of their versions. */
 const filesMatchSources = always({
   id: "kubelet.projected-files-correct", needs: ["pods", "configmaps"], optional: ["secrets"],
   says: "a pod's projected files match some version of its ConfigMap or Secret and of the pod itself",
   each: "files.read", while: (event, context) => sourcesIn(event, context).length > 0,
-  unless: [{ name: "several-objects", reason: "A kubelet reads each source of a projected volume at a different time.",
-    when: (event, context) => sourcesIn(event, context)
-    .filter((source) => versionsOf(source, namespaceOf(event, context), context).length > 0).length > 1 }],
+  unless: [{ name: "several-objects", reason: "The versions of a volume's sources have too many combinations to try.",
+    when: (event, context) => hasTooManyCombinations(possibleData(event, context)) }],
   check: (event, context) => {
     const sources = sourcesIn(event, context)
     const pods = context.now.pods.versions(event.podUid).flatMap(({ object }) => object ?? [])
-    const versions = sources.map((source) => versionsOf(source, namespaceOf(event, context), context))
-    const filesAt = (pod: Pod, data: Files): Files =>
-      Object.assign({}, ...sources.map((source, i) => filesOf(pod, source, versions[i]!.length > 0 ? data : {})))
-    return [...versions.flat(), {}].some((data) => pods.some((pod) => contentOf(filesAt(pod, data)) === event.content))
+    const filesAt = (pod: Pod, data: ReadonlyArray<Files>): Files =>
+      Object.assign({}, ...sources.map((source, index) => filesOf(pod, source, data[index]!)))
+    const explains = (data: ReadonlyArray<Files>): boolean =>
+      pods.some((pod) => contentOf(filesAt(pod, data)) === event.content)
+    return combinationsOf(possibleData(event, context)).some(explains)
       || `read ${event.content} in volume ${event.volume} of pod ${event.podUid}; no version of its sources has that`
   }
 })
