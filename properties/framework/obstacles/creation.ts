@@ -75,7 +75,23 @@ const refusesBy =
       ? undefined
       : firstUncovered(state, resources, workload.metadata.namespace)
 
-const admission: Obstacle<Workload> = {
+/** A configuration of webhooks, or the binding of an admission policy. */
+interface AdmissionRules {
+  readonly kind?: string
+  readonly webhooks?: ReadonlyArray<{ readonly rules?: ReadonlyArray<{ readonly apiGroups?: ReadonlyArray<string> }> }>
+}
+
+/** The groups of the workloads, and of all that their controllers write. */
+const workloadGroups: ReadonlySet<string> = new Set(["*", "", "apps", "batch"])
+
+/** A webhook gets only the requests that its rules match. Source: apiserver admission/plugin/webhook, v1.36. */
+const concernsWorkloads = ({ kind, webhooks = [] }: AdmissionRules): boolean => {
+  if (kind === "ValidatingAdmissionPolicyBinding") return true
+  const groups = webhooks.flatMap(({ rules = [] }) => rules).flatMap(({ apiGroups = [] }) => apiGroups)
+  return groups.some((group) => workloadGroups.has(group))
+}
+
+const admissionBy = (mayRefuse: (rules: AdmissionRules) => boolean): Obstacle<Workload> => ({
   // A recording does not show the admission plugins, but only their refusals.
   name: "admission",
   mayInvalidate: true,
@@ -86,9 +102,9 @@ const admission: Obstacle<Workload> = {
     if (history.end_ms !== undefined && reportsRefusal(workload, history) === true) return true
     const level = now.namespaces.named(metadata.namespace)?.metadata.labels?.["pod-security.kubernetes.io/enforce"]
     if (level !== undefined && level !== "privileged") return true
-    return admissionKinds.some((kind) => history.covers(kind) && now[kind].all().length > 0)
+    return admissionKinds.some((kind) => history.covers(kind) && now[kind].all().some(mayRefuse))
   }
-}
+})
 
 /** The controllers of these kinds create no object, and neither a quota nor a LimitRange refuses their updates. */
 const createNothing: ReadonlySet<string> = new Set(["HorizontalPodAutoscaler", "PodDisruptionBudget", "ResourceQuota"])
@@ -105,7 +121,7 @@ export const toWrite: ReadonlyArray<Obstacle<Workload>> = [
   namespaceTerminating,
   anyOf("resource-quota", "resourcequotas"),
   anyOf("limit-range", "limitranges"),
-  admission
+  admissionBy(() => true)
 ]
 
 interface Owner {
@@ -188,7 +204,7 @@ export const toCreation: ReadonlyArray<Obstacle<Workload>> = [
     }
   },
   {
-    ...admission,
+    ...admissionBy(concernsWorkloads),
     undecidedBy: (workload, state) =>
       reportsRefusal(workload, state.history) === true
         ? undefined

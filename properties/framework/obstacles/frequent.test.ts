@@ -125,6 +125,22 @@ describe("a ReplicaSet may lack its pod", () => {
     expectNearMiss("admission", labelled("default", "warn", "restricted")).toContain(violation)
     expectNearMiss("admission", labelled("other", "enforce", "restricted")).toContain(violation)
   })
+  it("only if a webhook can get the requests of its controller", () => {
+    const withWebhookFor = (group) => {
+      const webhooks = [{ name: "policy", rules: [{ apiGroups: [group], operations: ["*"], resources: ["*"] }] }]
+      const configuration = objectOf("ValidatingWebhookConfiguration", "all", { webhooks }, { namespace: undefined })
+      return beside("validatingwebhookconfigurations", configuration)
+    }
+    expect(withWebhookFor("")).toBe("admission")
+    expect(withWebhookFor("*")).toBe("admission")
+    expectNearMiss("admission", withWebhookFor("cert-manager.io")).toContain(violation)
+  })
+  it("only if an admission policy is bound", () => {
+    const policy = objectOf("ValidatingAdmissionPolicy", "all", {}, { namespace: undefined })
+    const binding = { ...policy, kind: "ValidatingAdmissionPolicyBinding", spec: { policyName: "all" } }
+    expect(beside("validatingadmissionpolicybindings", binding)).toBe("admission")
+    expectNearMiss("admission", beside("validatingadmissionpolicies", policy)).toContain(violation)
+  })
   it("only if the API server would add a key to a selector that has it already", () => {
     const spreading = (matchLabels, ...matchLabelKeys) => {
       const topologySpreadConstraints = [{ topologyKey: "zone", labelSelector: { matchLabels }, matchLabelKeys }]
