@@ -49,10 +49,9 @@ it("each near miss names an allowance", () => {
   expect(withNearMiss.filter((name) => !names.includes(name))).toEqual([])
 })
 
-it("each exemption and known defect has a near miss, except the listed older ones", () => {
-  const listed = readFileSync(new URL("allowances/without-near-miss.txt", import.meta.url), "utf8")
+it("each exemption and known defect has a near miss", () => {
   expect(
     allowanceNames().filter((name) => !withNearMiss.includes(name)),
-    "give a new allowance a near miss, and remove an older one from the list once it has one"
-  ).toEqual(listed.trimEnd().split("\n"))
+    "allowances.ts describes how to add a near miss"
+  ).toEqual([])
 })

@@ -3,14 +3,14 @@
  * `--find` plays stored inputs, and stores the first that shows an allowance whose evidence is missing or outdated.
  * Its arguments are files, ids of cases or names in inputs.ndjson; by default it plays the written and saved inputs.
  *
- * A test requires two things of each new exemption or known defect:
+ * A test requires two things of each exemption or known defect:
  * - Evidence that it is needed. Add a short input to allowances/inputs.ndjson, build, and run this with `--find`. If no
  *   simulated run can show it, write a test with a history, and add its row to allowances/evidence.tsv.
  * - A near miss: the closest wrong behaviour, which must still be a violation. Plant it in the simulator, in
  *   near-misses/. Or write a history that differs from an allowed one only in the allowance's condition, and assert its
  *   result with `expectNearMiss("NAME", result)` from properties/testing/near-miss.ts. The test of a known defect may
  *   instead assert that its `cause` is false for that history. One near miss counts for a name, even if several
- *   properties use that name. allowances/without-near-miss.txt lists the names that have none.
+ *   properties use that name.
  *
  * Reports and stored results have the names of exemptions, so a released name stays. If two released names state the
  * same fact, give one of them `aliasOf`.

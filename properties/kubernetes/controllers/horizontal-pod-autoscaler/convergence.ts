@@ -27,8 +27,11 @@ const directionDisabled = { name: "direction-disabled" }
 
 /** How long a run waits for windows and policies. They may take hours, and other properties check each step. */
 const patience_ms = 900_000 // ASSUMED: three default windows.
-const holdingBack: ReadonlySet<string | undefined> =
-  new Set(["ScaleUpStabilized", "ScaleDownStabilized", "ScaleUpLimit", "ScaleDownLimit"])
+/** The reasons of conditions that explain a delay in each direction. */
+const holdingBack: Readonly<Record<"scaleUp" | "scaleDown", ReadonlySet<string | undefined>>> = {
+  scaleUp: new Set(["ScaleUpStabilized", "ScaleUpLimit"]),
+  scaleDown: new Set(["ScaleDownStabilized", "ScaleDownLimit"])
+}
 
 const targetOf = ({ metadata, spec }: Autoscaler, { now }: Context): Target | undefined => {
   const resource = targetResourceOf(spec)
@@ -81,10 +84,9 @@ export const followsLoad = eventually({
     if (proposal === undefined) return noUsableMetric
     const wanted = withinBounds(view, proposal)
     if (wanted === current) return true
-    if (spec.behavior?.[wanted > current ? "scaleUp" : "scaleDown"]?.selectPolicy === "Disabled") {
-      return directionDisabled
-    }
-    return at_ms - began_ms > patience_ms && conditions.some(({ reason }) => holdingBack.has(reason))
+    const direction = wanted > current ? "scaleUp" : "scaleDown"
+    if (spec.behavior?.[direction]?.selectPolicy === "Disabled") return directionDisabled
+    return at_ms - began_ms > patience_ms && conditions.some(({ reason }) => holdingBack[direction].has(reason))
       ? slowBehavior : `has ${current} replicas, expected ${wanted} for its load`
   }
 })

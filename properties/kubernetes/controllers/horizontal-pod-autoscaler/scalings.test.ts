@@ -115,6 +115,21 @@ it("an autoscaler may ignore its load only if another one selects the same pods"
   expectNearMiss("pods-of-several-autoscalers", besideAutoscalerOf({ app: "db" })).toContain("expected 6")
 })
 
+it("a scale-down may stay undone only after 15 minutes, and only if a condition holds that direction back", () => {
+  const idleUntil = (at_s, reason) => {
+    const slow = autoscaler({ behavior: { scaleDown: { stabilizationWindowSeconds: 3_600 } } })
+    const conditions = [{ type: "AbleToScale", status: "True", reason }]
+    return new Trace()
+      .put(0, "horizontalpodautoscalers", { ...slow, status: { conditions } })
+      .read(at_s, 50)
+      .check("horizontal-pod-autoscaler.follows-load", 1_000)
+  }
+  expect(idleUntil(900, "ScaleDownStabilized")).toBe("slow-behavior")
+  expectNearMiss("slow-behavior", idleUntil(885, "ScaleDownStabilized")).toContain("expected 2")
+  expectNearMiss("slow-behavior", idleUntil(900, "ReadyForNewScale")).toContain("expected 2")
+  expectNearMiss("slow-behavior", idleUntil(900, "ScaleUpStabilized")).toContain("expected 2")
+})
+
 it("a wrong write goes unchecked only after a fault that is too long to try all views", () => {
   const fault = { id: 1, type: "process.pause", process: "api-server/0" }
   const tooHighAfter = (readings) => {
