@@ -88,6 +88,15 @@ const events = () => Object.fromEntries(sourcesIn("model/events/{,controllers/}*
   })
 }))
 
+/** By the type of a fault: its docstring, or else the `//` comment directly above it. */
+const faults = () => {
+  const { docOf, program, remarks, text } = parse("model/events/faults/kinds.ts")
+  return Object.fromEntries(nodesOf(program).filter((node) => isCallOf(node, "Struct")).map((struct) => {
+    const remark = remarks.find(({ end }) => end < struct.start && text.slice(end, struct.start).trim() === "")
+    return [valueOf(struct.arguments[0], "type").arguments[0].value, docOf(struct) || oneLine(remark)]
+  }))
+}
+
 const records = () => Object.fromEntries(["model/events.ts", "traces/format.ts"].flatMap((file) => {
   const { docsOf, program } = parse(file)
   return constantsOf(program).filter(({ init }) => isCallOf(init, "Struct")).map(({ init, name }) =>
@@ -162,7 +171,57 @@ const exemptions = () => {
   })
 }
 
+/** The files that declare the types of the exported data. The names of those types are unique among them. */
+const typeFiles = ["model/events/operations/outcomes.ts", "properties/cases/protocol/case.ts",
+  ...["shape", "fields", "chart-vectors", "decision-vectors", "rule-vectors/rule-file"]
+    .map((name) => `properties/harness/spec/${name}.ts`)]
+
+/** The source of a type or a schema, in the notation of a plain type. */
+const typeTextOf = (file, { end, start }) => parse(file).text.slice(start, end).replace(/\s+/g, " ")
+  .replace(/^Schema\.optionalKey\((.*)\)$/, "$1").replace(/Schema\.Struct\((.*)\)/, "$1")
+  .replace(/Schema\.Literals\(\[(.*?)\]\)/, (_, list) => list.replaceAll(", ", " | "))
+  .replace(/Schema\.Array\((\w+)\)/, "Array<$1>").replace(/Schema\.(\w+)/g, (_, name) => name.toLowerCase())
+  .replace("json<object>()", "object").replace(/Readonly<(.*)>/, "$1").replace(/readonly |Readonly(?=Array)|^\| /g, "")
+
+/** The keys of an interface. Those of an object inside it follow their parent, as in "rules[].name". */
+const keysOf = (file, members, prefix = "") => members.flatMap((member) => {
+  const type = member.typeAnnotation.typeAnnotation
+  const isList = type.typeName?.name === "ReadonlyArray"
+  const inner = (isList ? type.typeArguments.params[0] : type).members
+  const key = { name: prefix + member.key.name, isOptional: member.optional, doc: parse(file).docOf(member) }
+  if (inner?.[0].key === undefined) return { ...key, type: typeTextOf(file, type) }
+  return [{ ...key, type: isList ? "Array<object>" : "object" },
+    ...keysOf(file, inner, `${key.name}${isList ? "[]" : ""}.`)]
+})
+
+const typesIn = (file) => {
+  const { docOf, program } = parse(file)
+  const structs = constantsOf(program).filter(({ init }) => isCallOf(init, "Struct"))
+    .map(({ init, name, statement }) => [name, { doc: docOf(statement), bases: [],
+      keys: init.arguments[0].properties.map((field) => ({ name: field.key.name, doc: docOf(field),
+        isOptional: isCallOf(field.value, "optionalKey"), type: typeTextOf(file, field.value) })) }])
+  const declared = program.body.flatMap((statement) => {
+    const { body, extends: bases, id, type, typeAnnotation } = statement.declaration ?? statement
+    const doc = docOf(statement)
+    if (type === "TSInterfaceDeclaration") {
+      return [[id.name, { doc, bases: bases.map((base) => typeTextOf(file, base)), keys: keysOf(file, body.body) }]]
+    }
+    const isAlias = type === "TSTypeAliasDeclaration" && !structs.some(([name]) => name === id.name)
+    return isAlias ? [[id.name, { doc, bases: [], keys: [], alias: typeTextOf(file, typeAnnotation) }]] : []
+  })
+  return [...structs, ...declared]
+}
+
+const types = () => {
+  const all = Object.fromEntries(typeFiles.flatMap(typesIn))
+  for (const type of Object.values(all)) {
+    const words = [type.alias ?? "", ...type.bases, ...type.keys.map((key) => key.type)].join(" ").match(/\w+/g)
+    type.uses = [...new Set(words)].filter((word) => Object.hasOwn(all, word))
+  }
+  return all
+}
+
 export const writeSourceNotes = async () => writeFileSync("dist/source-notes.json", JSON.stringify({
   headers: headers(), charts: charts(), events: events(), records: records(), limits: await limits(),
-  deviations: deviations(), exemptions: exemptions()
+  deviations: deviations(), exemptions: exemptions(), faults: faults(), types: types()
 }))

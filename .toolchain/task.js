@@ -13,7 +13,6 @@ const tasks = {
     "cli-docs": [[`${harness}/cli/reference.ts`], [`${harness}/dev/docs/settings-schema.ts`]],
     "scenario-schema": [[`${harness}/dev/docs/scenario-schema.ts`]],
     "report-schema": [[`${harness}/dev/docs/report-schema.ts`]],
-    deviations: [[`${harness}/dev/docs/deviations.ts`]],
     "known-defects": [[`${harness}/dev/docs/known-defects.ts`]],
     "simulator-version": [[`${harness}/dev/simulator-version/raise.ts`]],
     rates: [["properties/main.ts", "rates"]],
@@ -33,9 +32,21 @@ const tasks = {
   }
 }
 
+/** What each measurement tests, with its usual arguments. */
+const measurements = [
+  "strength --bugs --mutants N  One campaign finds the planted bugs, and kills a sample of the simulator's mutants",
+  "                             (`npx stryker run --mutate FILE` tries all mutants of one file)",
+  "mutants --suites AREA        The suites alone kill each mutant of a component",
+  "rule-mutants conditions      The built-in scopes notice the removal of each condition of the rules",
+  "rule-mutants functions       They notice mistakes in the functions behind the rules",
+  "coverage                     A campaign takes each branch of the simulator",
+  "branches AREA                A suite takes each branch of the real component"
+]
+
 const [group, name = "", ...given] = process.argv.slice(2)
 if (!Object.hasOwn(tasks[group], name)) {
   process.stderr.write(`usage: npm run ${group} -- NAME, with one of ${Object.keys(tasks[group]).join(", ")}\n`)
+  if (group === "measure") process.stderr.write(`\nA measurement tests whether:\n${measurements.join("\n")}\n`)
   process.exit(64)
 }
 for (const words of tasks[group][name]) {

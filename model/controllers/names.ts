@@ -32,7 +32,7 @@
  *   properties/kubernetes/cluster/quiescence.test.ts, if their tests ask for one;
  * - has a statechart of its own events: model/events/ and model/controllers.ts;
  * - has a property that reads its journal, as `controllerProperties` do: properties/kubernetes/internal.ts;
- * - is listed as missing in model/default-components.ts: that row, and then `npm run generate -- deviations`;
+ * - is listed as missing in model/default-components.ts: that row;
  * - deletes objects: properties/kubernetes/cluster/deletions.ts, which says what justifies a deletion;
  * - implements a field that was not modelled: the steps in model/objects/fields.ts;
  * - ignores a kind of watch event without harm: properties/harness/dev/strength/suites/harmless.ts;

@@ -69,7 +69,7 @@ it("searches, steps a chart and plays a vector, without errors and accessibly in
 it("has no error on any kind of page", async () => {
   const kinds = ["index", "fields", "invariants", "components/job", "components/kubelet-charts", "cases/job"]
   const further = ["defects", "input-limits", "components/api-server", "manual/index", "manual/glossary"]
-  for (const kind of [...kinds, ...further]) {
+  for (const kind of [...kinds, ...further, "formats", "scenario-format"]) {
     const { page, problems } = await openPage(browser, join(directory, `${kind}.html`))
     await page.locator("[role=combobox]").waitFor()
     await page.close()

@@ -12,21 +12,24 @@ export const requestVerbs =
   ["get", "list", "watch", "create", "update", "patch", "delete", "deletecollection"] as const
 
 export const kinds = [
-  // Processes. A crashed or killed process is restarted by its machine's supervisor after `restart_ms`.
+  /** SIGKILL. The machine's supervisor restarts the process after `restart_ms`. */
   Schema.Struct({ ...base, type: Schema.tag("process.crash"), process: Schema.String, restart_ms: Schema.Number }),
-  /** Graceful stop (SIGTERM), then restart. */
+  /** SIGTERM, and then a restart. */
   Schema.Struct({ ...base, type: Schema.tag("process.restart"), process: Schema.String, restart_ms: Schema.Number }),
   /** SIGSTOP, then SIGCONT. The process's clock keeps running while its tasks and messages wait. */
   Schema.Struct({ ...lasting, type: Schema.tag("process.pause"), process: Schema.String }),
   /** One of the two power supplies fails. The machine loses power if both do. */
   Schema.Struct({ ...lasting, type: Schema.tag("supply.fail"), machine: Schema.String, feed: Schema.Literals(["a", "b"])
   }),
-  /** The BMC stops responding. When the fault ends it is reset, and is unavailable for minutes. */
+  /** The management controller stops responding. When the fault ends it is reset, and is unavailable for minutes. */
   Schema.Struct({ ...lasting, type: Schema.tag("bmc.fail"), machine: Schema.String }),
   /** An administrator powers the machine off, and on when the fault ends. `heeds`: the OS shuts down gracefully. */
   Schema.Struct({ ...lasting, type: Schema.tag("machine.switchOff"), machine: Schema.String, heeds: Schema.Boolean }),
+  /** The machine loses power. */
   Schema.Struct({ ...lasting, type: Schema.tag("machine.powerLoss"), machine: Schema.String }),
+  /** The kernel panics. */
   Schema.Struct({ ...base, type: Schema.tag("machine.kernelPanic"), machine: Schema.String }),
+  /** The machine reboots. */
   Schema.Struct({ ...base, type: Schema.tag("machine.reboot"), machine: Schema.String }),
   // Parts of a machine fail. They are repaired when the fault ends.
   /** A memory module reports errors. They are corrected, or one of them hits a process or the kernel. */
@@ -52,22 +55,26 @@ export const kinds = [
   /** Datagrams between the two machines are lost with this probability; stream frames are delayed by resending. */
   Schema.Struct({ ...lasting, type: Schema.tag("network.loss"), from: Schema.String, to: Schema.String,
     probability: Schema.Number }),
+  /** Packets between the two machines are delayed. */
   Schema.Struct({ ...lasting, type: Schema.tag("network.slow"), from: Schema.String, to: Schema.String,
     latency_ms: Schema.Number }),
   /** Every connection between the two machines is reset, and both ends notice. */
   Schema.Struct({ ...base, type: Schema.tag("network.reset"), from: Schema.String, to: Schema.String }),
   /** Every connection between the two machines becomes half-open: neither end notices. */
   Schema.Struct({ ...base, type: Schema.tag("network.halfOpen"), from: Schema.String, to: Schema.String }),
+  /** The machine's network interface is down, or works in only one direction. */
   Schema.Struct({ ...lasting, type: Schema.tag("nic.fail"), machine: Schema.String,
     state: Schema.Literals(["down", "rxOnly", "txOnly"]) }),
   /** The carrier is lost and regained repeatedly, as with a bad cable. */
   Schema.Struct({ ...lasting, type: Schema.tag("nic.flap"), machine: Schema.String }),
   // The load balancer sends new connections to this backend only, healthy or not.
   Schema.Struct({ ...lasting, type: Schema.tag("balancer.pin"), backend: Schema.String }),
+  /** The disk is slow, full or read-only, or has I/O errors. */
   Schema.Struct({ ...lasting, type: Schema.tag("disk.fail"), machine: Schema.String,
     state: Schema.Literals(["slow", "full", "readonly", "io"]) }),
   /** The disk is replaced by an empty one; the machine is rebooted with it. */
   Schema.Struct({ ...base, type: Schema.tag("disk.lose"), machine: Schema.String }),
+  /** The machine's wall clock jumps. */
   Schema.Struct({ ...base, type: Schema.tag("clock.jump"), machine: Schema.String, by_ms: Schema.Number }),
   /** `rate`: 1 is exact, and 1.02 gains two percent. Leader election needs a ratio below 1.5 between any two clocks. */
   Schema.Struct({ ...lasting, type: Schema.tag("clock.rate"), machine: Schema.String, rate: Schema.Number }),
@@ -108,12 +115,13 @@ export const kinds = [
    * event.
    *
    * `process`: the client, or a component ("kubelet", "user") for any of its processes. For "api-server" the requests
-   * are those to etcd, with the verb of their effect on the key. `resource` may name a subresource, as in
-   * "pods/status". Without `verb`, any verb matches; without `resource`, any resource but Leases. With
-   * `namespace`, only a client's requests in that namespace match.
+   * are those to etcd, which may come from an admission plugin, with the verb of their effect on the key. `resource`
+   * may name a subresource, as in "pods/status". Without `verb`, any verb matches; without `resource`, any resource but
+   * Leases. With `namespace`, only a client's requests in that namespace match.
    *
-   * `outcome`:
-   * - "error": 500, without effect. etcd reports that it has no leader.
+   * Except with "stall", further matching requests of that process have the same outcome for `duration_ms`, which is
+   * `for` in a scenario. `outcome` is one of these:
+   * - "error": 500, without effect. etcd reports that it has no leader, or cancels a watch.
    * - "refused": the connection is refused, so the request is never sent. Not for etcd.
    * - "throttled": 429 with Retry-After, as from API Priority and Fairness. Not for etcd.
    * - "conflict": another client annotates the object first, so the server responds with 409. It matches only requests
@@ -121,8 +129,6 @@ export const kinds = [
    * - "timeout": the request takes effect, but the response is 504, or etcd's timeout error.
    * - "lost": the request takes effect, and no response arrives.
    * - "stall": the request is held for `duration_ms` while later ones pass. It is dropped if its client gives up.
-   *
-   * Except with "stall", further matching requests of that process have the same outcome for `duration_ms`.
    */
   Schema.Struct({ ...lasting, type: Schema.tag("request.fail"), process: Schema.String,
     verb: Schema.optionalKey(Schema.Literals(requestVerbs)), resource: Schema.optionalKey(Schema.String),

@@ -2,7 +2,10 @@
 import { Schema } from "effect"
 import { json } from "#model/events/json.ts"
 
-/** Claims how many of the case's objects match a pattern. */
+/**
+ * Claims how many of the case's objects match a pattern. An object belongs to the case if its namespace or its name
+ * begins with the case's id.
+ */
 export const Count = Schema.Struct({
   /** A resource of the API, or a kind of fact outside it, such as "containers" or "traffic". */
   resource: Schema.String,
@@ -19,7 +22,7 @@ export const Count = Schema.Struct({
   includesDeleted: Schema.optionalKey(Schema.Boolean),
   /** Also counts the objects whose namespace and name do not begin with the case's id. */
   isClusterWide: Schema.optionalKey(Schema.Boolean),
-  /** The known defect for which Kubernetes does not meet the claim. */
+  /** Kubernetes misses the claim because of this known defect, if the component with that defect is replaced. */
   knownDefect: Schema.optionalKey(Schema.String),
   /** The first release of Kubernetes for which the claim is made, such as "1.35". */
   since: Schema.optionalKey(Schema.String),

@@ -1,7 +1,10 @@
 /** A case of the API server's suite: HTTP requests in order, and what each response must have. */
 import type { ApiServerRequirement } from "#model/steps/api-server.ts"
 
-/** In its strings, `$case` is the case's namespace, and "{{NAME.PATH}}" is a part of the response kept as NAME. */
+/**
+ * In any string, "{{NAME.PATH}}" is a part of what is kept as NAME, and within a path it is URL-encoded. The export
+ * replaces `$case` by the id of the case, which is also its namespace.
+ */
 export interface HttpCall {
   readonly method: string
   readonly path: string
@@ -18,12 +21,12 @@ export interface HttpCall {
   readonly keep?: string
 }
 
-/** By the requirement that asks for it: a pattern of pattern.ts. They are checked in order. */
+/** By the requirement that asks for it: a pattern, as the manual defines it. They are checked in order. */
 export type Demands = Readonly<Partial<Record<ApiServerRequirement, unknown>>>
 
 /** A server may lack what a case is about. The case is then skipped. */
 export interface Skip {
-  /** A pattern for `{ code, body }` of an exchange, or for an event of a reading. */
+  /** A pattern for `{ code, body }` of an exchange, or for the first event of a reading. */
   readonly when: unknown
   readonly reason: string
 }
@@ -37,7 +40,7 @@ export interface Exchange {
   readonly has: Demands
   /** Of the response's headers, whose names are in lower case. */
   readonly headers?: Demands
-  /** True if the request is repeated for some seconds, until its response is right. */
+  /** True if the request is repeated for 10 s, until its response is right. */
   readonly isAwaited?: true
   readonly skip?: Skip
 }

@@ -1,11 +1,23 @@
 import { readFileSync } from "node:fs"
+import * as NodeServices from "@effect/platform-node/NodeServices"
+import { Effect } from "effect"
+import { CliOutput, Command, type HelpDoc } from "effect/cli"
 import { expect, it } from "vitest"
-import { helpText } from "#harness/cli/command-tree.ts"
-import { cliPage, helpOf } from "#harness/cli/reference.ts"
+import { helpText, plimsoll } from "#harness/cli/command-tree.ts"
+import { cliPage } from "#harness/cli/reference.ts"
 import { packageFile } from "#harness/package-files.ts"
 
-it("docs/reference/cli.md is up to date (npm run generate -- cli-docs)", async () => {
-  expect(readFileSync(packageFile("docs/reference/cli.md"), "utf8")).toBe(await cliPage())
+const helpOf = async (...command: ReadonlyArray<string>): Promise<HelpDoc.HelpDoc> => {
+  const docs: Array<HelpDoc.HelpDoc> = []
+  await Effect.runPromise(Command.runWith(plimsoll, { version: "" })([...command, "--help"]).pipe(
+    Effect.provideService(CliOutput.Presenter,
+      { present: (event) => Effect.sync(() => void (event._tag === "Help" && docs.push(event.helpDoc))) }),
+    Effect.provide(NodeServices.layer)))
+  return docs[0]!
+}
+
+it("docs/reference/cli.md is up to date (npm run generate -- cli-docs)", () => {
+  expect(readFileSync(packageFile("docs/reference/cli.md"), "utf8")).toBe(cliPage())
 })
 
 it("every command has --json, and contributors' commands are listed apart", async () => {

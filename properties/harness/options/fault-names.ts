@@ -1,4 +1,4 @@
-/** The names of faults, and the modes that inject each. docs/reference/cli.md has this table. */
+/** The names of faults, and the modes that inject each. The site's scenario-format.html has this table. */
 import type { FaultName } from "#model/events/assumptions.ts"
 
 /** Each place where faults are named: its command, and why it lacks a fault of the cluster or of a program. */

@@ -1,5 +1,5 @@
 /**
- * The faults that are aimed at a real controller, as a scenario lists them. See docs/reference/controller-checks.md.
+ * The faults that are aimed at a real controller, as a scenario lists them. See docs/controllers.md.
  */
 import { Schema } from "effect"
 
@@ -15,34 +15,43 @@ const request = { ...step, request: Schema.String, nth: optional(Positive) }
 const Moment = Schema.Literals(["start", "end"])
   .annotate({ description: "The moment of the step `behind` that the API server shows (default: start)" })
 const resource = { resource: Schema.String }
-const fault = <const Type extends string, Fields extends Schema.Struct.Fields>(type: Type, fields: Fields) =>
-  Schema.Struct({ type: Schema.Literal(type), ...fields })
+const fault = <const Type extends string, Fields extends Schema.Struct.Fields>(
+  type: Type, description: string, fields: Fields
+) => Schema.Struct({ type: Schema.Literal(type), ...fields }).annotate({ description })
 
 export const ControllerFault = Schema.Union([
-  fault("crash", request),
-  fault("refuse", { ...request, code: Schema.Literals([409, 429, 500]) }),
-  fault("lose-answer", request),
-  fault("stale-write", request),
-  fault("namesake", request),
-  fault("hold-watch", { ...step, ...resource }),
-  fault("expire-watch", { ...step, ...resource }),
-  fault("merge-steps", step),
-  fault("downtime", step),
-  fault("stale-restart", { ...step, ...resource, behind: Positive, at: optional(Moment) }),
-  fault("lose-lease", step),
-  fault("restart-api-server", step),
-  fault("lose-node", { ...step, node: Schema.String }),
-  fault("kill-containers", { ...step, node: Schema.String }),
-  fault("recreate", step),
-  fault("failover", step),
-  fault("takeover", request),
-  fault("pause", request),
-  fault("clock-skew", { ...step, seconds: Schema.Int.check(Schema.isBetween({ minimum: -86_400, maximum: 86_400 })) }),
-  fault("call-error", request),
-  fault("call-lose-answer", request),
-  fault("call-silence", request),
-  fault("overlap", step),
-  fault("upgrade", step)
+  fault("crash", "The process is killed after a write is committed, and started again", request),
+  fault("refuse", "A write or read is refused with this code", { ...request, code: Schema.Literals([409, 429, 500]) }),
+  fault("lose-answer", "A write is committed, and gets the response 504", request),
+  fault("stale-write", "The watch of the written resource is delayed, so the controller does not see its own write",
+    request),
+  fault("namesake", "Just before the controller's deletion arrives, the object is replaced by one with a new uid",
+    request),
+  fault("hold-watch", "The watch events of a resource are delayed", { ...step, ...resource }),
+  fault("expire-watch", "The watch events of a resource are lost, and the watch ends with 410",
+    { ...step, ...resource }),
+  fault("merge-steps", "All watch events are lost until the next step, so the controller sees two changes as one",
+    step),
+  fault("downtime", "The process is down while a step is made", step),
+  fault("stale-restart", "The process restarts, and the API server lists a resource as at an earlier step",
+    { ...step, ...resource, behind: Positive, at: optional(Moment) }),
+  fault("lose-lease", "The process is paused until another candidate holds its Lease", step),
+  fault("restart-api-server", "The API server restarts as a step begins", step),
+  fault("lose-node", "The node loses power as a step begins", { ...step, node: Schema.String }),
+  fault("kill-containers", "The node's containers are killed as a step begins", { ...step, node: Schema.String }),
+  fault("recreate", "The custom objects are deleted and created again under their names", step),
+  fault("failover", "The leader is killed, and a second replica must win the election", step),
+  fault("takeover", "The leader is killed just after it creates an object, and a running standby replica takes over",
+    request),
+  fault("pause", "The process is paused until a second replica has taken its Lease", request),
+  fault("clock-skew", "The controller's wall clock is ahead or behind. The generated faults move it by a minute",
+    { ...step, seconds: Schema.Int.check(Schema.isBetween({ minimum: -86_400, maximum: 86_400 })) }),
+  fault("call-error", "A call to another server gets 503, or its connection is closed", request),
+  fault("call-lose-answer", "A call to another server takes effect, and its connection closes without a response",
+    request),
+  fault("call-silence", "A call to another server never gets a response", request),
+  fault("overlap", "The next step begins without waiting for this one", step),
+  fault("upgrade", "The current controller replaces that of --from", step)
 ])
 export type ControllerFault = typeof ControllerFault.Type
 export type FaultType = ControllerFault["type"]

@@ -1,5 +1,8 @@
 /**
  * The format of scenario files. docs/reference/scenarios.md explains it, and docs/scenario.schema.json is made from it.
+ *
+ * To add a step, write its schema in model/events/steps.ts, and its effect in run/script/. Register it in
+ * run/script/narration.ts, in run/script.ts and here, and name it in the manual.
  */
 import { Schema } from "effect"
 import { platformNames } from "#properties/application/forecast/platforms.ts"
@@ -45,17 +48,21 @@ const form = <const Fields extends Schema.Struct.Fields>(description: string, fi
   ({ description, fields: Schema.Struct(fields), short })
 
 export const forms = {
-  kubectl: form("Runs your kubectl against the cluster, without a shell", {
+  kubectl: form("Runs your kubectl against the cluster, without a shell. `stdin` is a text, an object or a list of "
+    + "objects. Both `timeout` and the command's own --timeout apply. Without either, the limit is 30 s for wait, "
+    + "5 min for replace --force, 1 min for --watch, and otherwise 15 min after the last new line of output. "
+    + "A timeout is a failure, except for --watch", {
     command: Text, stdin: optional(Sources), fails: Flag, prints: optional(Schema.Union([Text, Texts])),
     timeout: optional(Duration)
   }, "command"),
-  apply: form("kubectl apply. Without a value, the scenario's manifests are applied again",
+  apply: form("kubectl apply, by default of the scenario's manifests. `recreate: job/NAME` runs that Job again, and "
+    + "`prune: true` makes the step an upgrade",
     { manifests: optional(Sources), prune: Flag, helm: optional(HelmCommand), recreate: optional(Reference),
       namespace: optional(Text), version: optional(Schema.Literals(["old", "new"])) }, "manifests"),
   patch: form("kubectl patch", { ...target, ...onNode, patch: Schema.Union([Mapping, Schema.Array(Mapping)]),
     subresource: optional(Schema.Literals(["resize", "status"])),
     type: optional(Schema.Literals(["strategic", "merge", "json"])) }),
-  delete: form("kubectl delete, without waiting",
+  delete: form("kubectl delete --wait=false",
     { ...target, ...onNode, force: Flag, cascade: optional(Schema.Literals(["background", "foreground", "orphan"])) },
     "target"),
   deletePod: form("Deletes one pod of a workload", { ...target, ...affecting }, "target"),
@@ -65,16 +72,20 @@ export const forms = {
     { ...target, container: optional(Text), image: Text, ...lasting, ...affecting }),
   scale: form("kubectl scale; scaled back after `for`",
     { ...target, replicas: Schema.Int.check(Schema.isGreaterThanOrEqualTo(0)), ...lasting, ...affecting }),
-  load: form("Sets the total demand on a workload, and the values of its HPA's other metrics",
+  load: form("Sets the totals that the workload's HPA reads. `metrics: { queue: 30 }` is for Pods, Object and External "
+    + "metrics (default: `1m`), and `null` removes the value",
     { ...target, cpu: optional(Quantity), memory: optional(Quantity),
       metrics: optional(Schema.Record(Schema.String, Schema.NullOr(Quantity))), ...affecting }),
   trigger: form("kubectl create job --from cronjob/NAME", target, "target"),
-  drain: form("kubectl drain, then uncordon", { ...node, keepCordoned: Flag, ...blocking }, "node"),
-  avoid: form("New pods go to another node if one fits", node, "node"),
+  drain: form("kubectl drain --ignore-daemonsets --delete-emptydir-data --force, then uncordon. It fails at the "
+    + "timeout (default: the deadline of check -f). With `background: true` the next step begins at once",
+  { ...node, keepCordoned: Flag, ...blocking }, "node"),
+  avoid: form("Taints the node with PreferNoSchedule, so new pods go to another node if one fits", node, "node"),
   uncordon: form("kubectl uncordon", { node: Text }, "node"),
   upgrade: form("Drains, reboots and uncordons nodes in turn (default: all)",
     { nodes: optional(Texts), ...blocking, ...affecting }, "nodes"),
-  replaceNodes: form("For a snapshot: drains nodes and replaces them (default: all, one at a time, one surge node)", {
+  replaceNodes: form("For a snapshot: drains nodes and replaces them (default: all, one at a time, one surge node). "
+    + "With `platform: auto`, each Node selects its platform. With `force`, a pod that blocks a drain is deleted", {
     nodes: optional(Texts), surge: optional(Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))),
     parallel: optional(Schema.Int.check(Schema.isGreaterThanOrEqualTo(1))), force: Flag,
     platform: optional(Schema.Literals(["auto", "none", ...platformNames]))
@@ -91,12 +102,14 @@ export const forms = {
   steer: form("The components of these workloads write in this order; model-check -f writes such steps",
     { targets: Schema.Array(Reference), namespace: optional(Text), turns: Schema.Array(Turn), ignoresLoad: Flag }),
   advance: form("Lets simulated time pass", { by: Duration }, "by"),
-  settle: form("Waits until the application has no problem, or until the deadline; it never fails", {}),
-  wait: form("Waits for a CEL expression (`until`) or as kubectl wait does (`for`); fails after `timeout`", {
+  settle: form("Waits until the application has recovered on the nodes that are up, at most until the deadline of "
+    + "check -f. It never fails", {}),
+  wait: form("Needs `target` or `select`. Waits for a CEL expression (`until`), or `for` one of rollout, "
+    + "condition=TYPE[=STATUS], create and delete. It fails at the timeout (default: 5m)", {
     ...selecting, until: optional(Text), timeout: optional(Duration),
     for: optional(Schema.String.annotate({ examples: ["rollout", "condition=Available", "create", "delete"] }))
   }),
-  expect: form("Fails unless the CEL expression is true now", { ...selecting, that: Text })
+  expect: form("Needs `target` or `select`. Fails unless the CEL expression is true now", { ...selecting, that: Text })
 } satisfies Record<Exclude<Step["type"], "inject" | "request">, unknown>
 export type StepName = keyof typeof forms
 export type Body<Name extends StepName> = typeof forms[Name]["fields"]["Type"]
@@ -105,8 +118,8 @@ export const Settings = Schema.Struct({
   directory: optional(described("The directory to which the other paths are relative (default: this file's)", Text)),
   cluster: optional(described("A cluster description, or the path of one (default: 6 nodes in 3 zones)",
     Schema.Union([Text, ClusterDescription]))),
-  kubernetes: optional(described("The release of Kubernetes (default: that of the cluster or its Nodes, or 1.36)",
-    Release)),
+  kubernetes: optional(Release).annotateKey(
+    { description: "The release of Kubernetes (default: that of the cluster or its Nodes, or 1.36)" }),
   namespace: optional(described("The namespace of objects that name none (default: default)", Text)),
   manifests: optional(described(
     "Applied before the first step: paths relative to this file, or objects. Or the paths of a snapshot", Sources)),
@@ -114,8 +127,8 @@ export const Settings = Schema.Struct({
   gitops: optional(described("Follow the releases of Flux, Argo CD or helmfile that the manifests declare",
     Schema.Struct({
       sources: optional(described("Paths by URL or name, as with --source", Schema.Record(Schema.String, Text))),
-      environment: optional(Text),
-      destination: optional(Text),
+      environment: optional(described("The environment of a helmfile, as with --environment", Text)),
+      destination: optional(described("The cluster whose releases are deployed, as with --destination", Text)),
       releases: optional(described("Deploy only these, their users and what they need (default: all)", Texts)),
       notRendered: optional(described("Releases whose absence does not make the verdict inconclusive", Texts))
     }))),
@@ -128,14 +141,15 @@ export const Settings = Schema.Struct({
   helm: optional(described("true: Helm deploys the chart among the manifests. Or its requests, from check -f",
     Schema.Union([Schema.Boolean, HelmRelease]))),
   helmTimeout: optional(described("Simulated seconds that Helm waits for a hook (default: 300)", Schema.Finite)),
-  requirements: optional(described("Harm that must not occur, even for a moment",
+  requirements: optional(described("Outages that violate the scenario, as with --expect",
     Schema.Array(Schema.Literals(requirementNames)))),
   expectations: optional(described("CEL expressions that are checked throughout", Schema.Array(Expectation))),
   properties: optional(described("The path of a file of expectations, or of a module of properties", Text)),
   allProperties: optional(described("Also check Kubernetes' own properties and the statecharts", Schema.Boolean)),
   only: optional(described("Check only these properties: ids, or prefixes with a final *", Texts)),
   skip: optional(described("Do not check these properties", Texts)),
-  accepted: optional(described("Known violations, which the run ignores with their consequences",
+  accepted: optional(described(
+    "Known violations, each with `property` and `object`. The run ignores them and their consequences",
     Schema.Array(Accepted))),
   controllerFaults: optional(described("For `check -f FILE -- COMMAND`: inject these faults, and enumerate none",
     Schema.Array(ControllerFault))),
@@ -162,7 +176,8 @@ export const jsonSchema = (): object => {
     const field = (fields.fields as Schema.Struct.Fields)[String(short)]
     const long = Object.keys(fields.fields).length === 0 ? Mapping.check(Schema.isMaxProperties(0)) : fields
     const values = [...field === undefined ? [] : [field], long, ...needsNoValue({ fields }) ? [Schema.Null] : []]
-    return [name, optional(described(description, Schema.Union(values)))]
+    const text = field === undefined ? description : `${description}. Its short form sets \`${String(short)}\``
+    return [name, optional(described(text, Schema.Union(values)))]
   })
   const inject = optional(described("Injects any fault of the simulator", Schema.Union([...rawFaults.values()])))
   const step = Schema.Union([Schema.Literals(all.flatMap(([name, one]) => needsNoValue(one) ? name : [])),

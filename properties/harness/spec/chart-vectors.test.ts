@@ -106,11 +106,8 @@ describe("the stored vectors", () => {
   })
   it("include the example of the manual", () => {
     const manual = readFileSync(packageFile("docs/reference/test-vectors.md"), "utf8")
-    const [, example] = /## Chart vectors.*?```json\n(.*?)```/s.exec(manual)!
-    const vectors = chartVectors(elector)
-    const rejected = JSON.parse(example!)
-    expect(vectors.rejected.map(({ name }) => name)).toContain(rejected.name)
-    expect(disagreements({ ...vectors, rejected: [...vectors.rejected, rejected] }, charts[elector]!)).toEqual([])
+    const [, example] = /In `(isOverdue: .*?)`/.exec(manual)!
+    expect(chartVectors(elector).rejected.map(({ name }) => name)).toContain(example)
   })
 })
 

@@ -1,6 +1,6 @@
 /**
  * The test vectors of the charts: event sequences that a chart accepts, and events that it rejects. `npm run generate
- * -- vectors` generates them (chart-vectors/generate.ts), and docs/reference/test-vectors.md describes the format.
+ * -- vectors` generates them (chart-vectors/generate.ts), and docs/reference/test-vectors.md explains them.
  */
 import { readFileSync } from "node:fs"
 import { gunzipSync } from "node:zlib"
@@ -8,21 +8,27 @@ import type { Envelope, Event, StateValue } from "#model/events.ts"
 import type { Emitted } from "#harness/checks/conformance/obligations.ts"
 import { packageFile } from "#harness/package-files.ts"
 
-/** A line of a trace without `chart` and `state`. */
+/**
+ * A line of a trace without `chart` and `state`. Its `at_ms` advances with `clock_ms`, but never past the deadline of
+ * an obligation.
+ */
 export interface Offered extends Envelope {
   readonly event: Event
 }
 export interface Step extends Offered {
   /** The chart's state after the event. */
   readonly state: StateValue
-  /** The obligations that the step starts. Absent if there are none. */
+  /**
+   * The obligations that the step starts: an event of this `type`, `chart` and `entity` must follow `within_ms`. Absent
+   * if there are none.
+   */
   readonly emits?: ReadonlyArray<Emitted>
 }
 
 export interface Accepted {
   /** Unique in its chart. */
   readonly name: string
-  /** The transitions that the steps take, as ascending indexes into `Structure.transitions`. */
+  /** The transitions that the steps take, by their `meta.index` in ascending order. */
   readonly covers: ReadonlyArray<number>
   /** A guard that is false for the last step, which another transition then accepts. */
   readonly falseGuard?: string
@@ -49,6 +55,7 @@ export interface ChartVectors {
   readonly chart: string
   /** The chart's default limits, which the vectors assume. Absent if the chart has none. */
   readonly limits?: Readonly<Record<string, unknown>>
+  /** One sequence that ends in each transition, and sequences with a number at the bound of a guard. */
   readonly accepted: ReadonlyArray<Accepted>
   readonly rejected: ReadonlyArray<Rejected>
   readonly missing: ReadonlyArray<Missing>

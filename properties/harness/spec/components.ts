@@ -1,4 +1,10 @@
-/** The components, in the order of the site's pages. */
+/**
+ * The components, in the order of the site's pages.
+ *
+ * To add a component, write model/X.ts, model/events/X.ts, model/limits/X.ts, impl/X.ts with its replaceable `Parts`,
+ * and properties/kubernetes/X.ts. Register it here, and in model/cluster.ts, impl/cluster.ts and
+ * properties/kubernetes/all.ts. Each event and limit needs a docstring, and a limit also its source.
+ */
 import { posix } from "node:path"
 import { specifiedName } from "#model/controllers/names.ts"
 import { isNodeAgent, replaceable } from "#model/events/replaceable.ts"

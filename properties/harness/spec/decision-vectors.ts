@@ -1,7 +1,7 @@
 /**
  * The test vectors of the decision charts: views with the writes that they allow and the work that is due in them.
  * `npm run generate -- vectors` generates them (decision-vectors/generate.ts), and docs/reference/test-vectors.md
- * describes the format.
+ * explains them.
  */
 import { readFileSync } from "node:fs"
 import { gunzipSync } from "node:zlib"
@@ -11,9 +11,12 @@ import type { JsonObject } from "#harness/spec/shape.ts"
 
 export interface WriteResult {
   readonly state: string
-  /** The rule that allows the write, or else the one that applies to it. Absent if there is none. */
+  /** The first rule that allows the write, or else the first that applies to it. Absent if there is none. */
   readonly rule?: string
-  /** The conditions of that rule that are false. Empty exactly if the write is allowed. */
+  /**
+   * The conditions of that rule that are false, in any order. Empty exactly if the write is allowed. If no rule
+   * applies, it has only `isAllowedInState`.
+   */
   readonly unmet: ReadonlyArray<string>
 }
 
@@ -21,10 +24,14 @@ export interface WorkResult {
   readonly state: string
   /** Absent if the state has no phases. */
   readonly phase?: string
+  /** The work that is due, in any order. */
   readonly due: ReadonlyArray<{
     readonly name: string
+    /** The type of its write. */
     readonly write: string
+    /** The Unix time that it waits for. */
     readonly from_ms?: number
+    /** The timer that it waits for. */
     readonly timer_ms?: number
   }>
 }
@@ -45,7 +52,7 @@ export interface DecisionVectors {
   readonly decisions: string
   readonly writes: ReadonlyArray<WriteVector>
   readonly work: ReadonlyArray<WorkVector>
-  /** The conditions, states and work that have no pair of vectors. */
+  /** The conditions, states, phases and work that have no pair of vectors. */
   readonly missing: ReadonlyArray<string>
   /** By the name of a condition: the fields that it reads, and that decide none of its pairs. */
   readonly missingClauses: Readonly<Record<string, ReadonlyArray<string>>>

@@ -46,6 +46,7 @@ export interface ServerCaseSpec extends Pick<CaseSpec, "group" | "id" | "name" |
   readonly checks?: ReadonlyArray<JsonObject>
 }
 
+/** What checks a step or a requirement. */
 export interface ChecksSpec {
   /** The conditions that cite it, as "RULE.CONDITION". */
   readonly conditions: ReadonlyArray<string>
@@ -75,7 +76,7 @@ export interface NumberedStepSpec extends ChecksSpec {
   readonly number: string
   /** Single sentences of a MUST step may still say MAY. */
   readonly level: "MUST" | "MAY"
-  /** The requirements and the notes as one text. */
+  /** The requirements and the notes as one text, for Kubernetes 1.36. */
   readonly text: string
   /** Limits all its requirements. */
   readonly applies?: string
@@ -85,7 +86,7 @@ export interface NumberedStepSpec extends ChecksSpec {
   readonly example?: string
   /** What other releases than the default one do. */
   readonly releases?: string
-  /** Each is a file, followed by functions in it. */
+  /** Each is an upstream file, followed by functions in it. */
   readonly sources: ReadonlyArray<string>
   /** For each source, the URL of its file. */
   readonly sourceUrls: ReadonlyArray<string>
@@ -95,8 +96,13 @@ export interface StepsSpec {
   /** The introduction and the definitions as one text. */
   readonly terms: string
   readonly introduction: string
-  /** With `about`, the term has this meaning only in a text that also has that word. */
-  readonly definitions: ReadonlyArray<{ readonly term: string; readonly text: string; readonly about?: string }>
+  /** Those of steps/common.json apply too. */
+  readonly definitions: ReadonlyArray<{
+    readonly term: string
+    readonly text: string
+    /** The term has this meaning only in a text that also has this word. */
+    readonly about?: string
+  }>
   readonly steps: ReadonlyArray<NumberedStepSpec>
 }
 
@@ -136,9 +142,9 @@ export interface CaseSpec {
   readonly isAlone: boolean
   /** For how long after the last step the component is observed, even if no work is due. */
   readonly lasts_ms: number
-  /** True if a correct implementation may do nothing after the change. */
+  /** True if an implementation may do nothing after the change. The outcome then says what must not happen. */
   readonly needsNoWork: boolean
-  /** The state in which every correct implementation ends. */
+  /** These are true once the component has no more work. */
   readonly ends: ReadonlyArray<Count>
   /** What must and must not have happened by when. */
   readonly timeline: ReadonlyArray<TimedClaim>
@@ -171,7 +177,7 @@ export interface GuideSpec {
 /** A guide as it is written. A component with numbered steps has no overview. */
 export type Guide = Omit<GuideSpec, "steps"> & Partial<Pick<GuideSpec, "steps">>
 
-/** A substate of a decision chart. The first whose `when` all hold applies. */
+/** A substate, such as `running.backingOff`. The first whose `when` all hold applies. It allows what its state does. */
 export interface PhaseSpec {
   readonly name: string
   readonly description: string
@@ -197,7 +203,10 @@ export interface DecisionSpec {
   readonly view: Readonly<Record<string, string>>
   /** By the type of a write: its request and its fields. */
   readonly writes: Readonly<Record<string, string>>
-  /** The first whose `when` all hold applies. It allows a write if one of its rules for that write does. */
+  /**
+   * The first whose `when` all hold applies. It allows a write if it lists the type, and every condition of one listed
+   * rule holds. A type without a rule is always allowed. A condition named `applies` selects among the rules.
+   */
   readonly states: ReadonlyArray<{
     readonly name: string
     readonly description: string
@@ -218,7 +227,10 @@ export interface DecisionSpec {
       readonly properties: ReadonlyArray<string>
     }>
   }>
-  /** When each kind of work is due, and the ids of the properties that require it promptly. */
+  /**
+   * When each kind of work is due, and the ids of the properties that require it promptly. Use the state that the view
+   * has before any of its timers expire.
+   */
   readonly work: ReadonlyArray<{
     readonly name: string
     readonly due: string
@@ -226,8 +238,9 @@ export interface DecisionSpec {
     readonly requirements: ReadonlyArray<string>
     readonly properties: ReadonlyArray<string>
   }>
+  /** The meaning of the phrases that the texts use. */
   readonly terms: Readonly<Record<string, string>>
-  /** The time on a running clock within which it must attempt work that is due. */
+  /** The time within which it must attempt work that is due, plus a delay of `retries_ms` after a failure. */
   readonly deadline_ms: number
   /** The longest delay after the first failed attempt, after the second, and so on. The last one repeats. */
   readonly retries_ms: ReadonlyArray<number>
@@ -412,7 +425,7 @@ export interface PropertySpec {
   readonly invariants: ReadonlyArray<number>
   /** The prefixes of the event types and the resources that it subscribes to. Empty if it receives every event. */
   readonly subscribesTo: ReadonlyArray<string>
-  /** What an input must contain, or the property is skipped: a source of events, or a resource. */
+  /** `judge` skips the property unless the input meets all of these. One committed object meets a resource. */
   readonly needs: ReadonlyArray<{
     readonly name: string
     readonly description: string

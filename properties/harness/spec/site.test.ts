@@ -33,7 +33,7 @@ describe("the site", () => {
   it("has no broken link, and no anchor twice", () => {
     const manual = globSync(["docs/**/*.md", "README.md", "CHANGELOG.md"], { cwd: packageFile(".") })
     const ofComponents = spec.components.length + kubeletTopics.length + Object.keys(spec.suites).length
-    expect(pages).toHaveLength(ofComponents + 5 + manual.length)
+    expect(pages).toHaveLength(ofComponents + 7 + manual.length)
     expect(pages.flatMap(([path, text]) => [...new Set(all(text, / (?:href|src)="(?!data:|https?:)([^"]*)"/g))]
       .filter((url) => !resolves(path, url)).map((url) => `${path}: ${url}`))).toEqual([])
     const index = JSON.parse(files.get("assets/search-index.js").replace(/^.*? = /, ""))
@@ -67,6 +67,28 @@ describe("the site", () => {
     for (const { name, says } of spec.defects) expect(lettersOf(rowOf(name))).toContain(letters(says).slice(1))
     expect(rowOf("failed-attach-ignored")).toMatch(/not simulated.*Shown by Kubernetes [\d.]+: Yes\..*#124334/s)
     expect(rowOf("stuck-rollback")).toMatch(/^(?!.*not simulated).*Upstream: kubernetes\/kubernetes#67250/s)
+  })
+
+  it("has the default components that are not simulated", () => {
+    expect(files.get("fields.html")).toMatch(/>device-taint-eviction-controller<\/th>\s*<td>No\. The taints/)
+  })
+
+  it("has the steps of a scenario, and the faults of a controller and of each mode", () => {
+    const rows = files.get("scenario-format.html").replace(/<(?!\/tr)[^>]*>/g, " ").replace(/\s+/g, " ").split("</tr>")
+    expect(rows).toContainEqual(expect.stringMatching(/^ scale target , \[ namespace \], replicas .* kubectl scale/))
+    expect(rows).toContainEqual(expect.stringMatching(/^ refuse step , .*\(409, 429, 500\) A write or read/))
+    expect(rows).toContainEqual(expect.stringMatching(/^ request\.fail process .*429 with Retry-After/))
+    expect(rows).toContain(" clock-jump yes yes clock-skew ")
+  })
+
+  it("has the keys of the data files, with their meanings", () => {
+    const rowsOf = (type) => files.get("formats.html").split(`<h3 id="${type}">`)[1].split("<h3")[0]
+    const samples = { DecisionSpec: spec.decisions[0], CaseSpec: spec.suites.job[0], LimitSpec: spec.limits[0] }
+    for (const [type, sample] of Object.entries(samples)) {
+      expect(Object.keys(sample).filter((key) => !rowsOf(type).includes(`<code>${key}</code>`))).toEqual([])
+    }
+    expect(rowsOf("DecisionSpec")).toContain("<code>rules[].conditions[].requires</code>")
+    expect(rowsOf("Count")).toMatch(/bound<\/code> \(optional\).*atLeast.*Without it the number is exact/s)
   })
 
   it("has the limits of the input", () => {

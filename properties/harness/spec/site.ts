@@ -11,13 +11,16 @@ import { defectsPageHtml } from "#harness/spec/site/defects-page.ts"
 import { inputLimitsPageHtml } from "#harness/spec/site/input-limits-page.ts"
 import { invariantsPageHtml } from "#harness/spec/site/invariants-page.ts"
 import {
-  casesPageOf, Catalogue, dataFiles, defectsPage, fieldsPage, inputLimitsPage, invariantsPage, Links, pageOf
+  casesPageOf, Catalogue, dataFiles, defectsPage, fieldsPage, formatsPage, inputLimitsPage, invariantsPage, Links,
+  pageOf, scenarioPage
 } from "#harness/spec/site/links.ts"
 import { Manual } from "#harness/spec/site/manual.ts"
 import { html, type Markup, related, sentence } from "#harness/spec/site/markup.ts"
 import { searchIndex } from "#harness/spec/site/search-index.ts"
 import { startPage } from "#harness/spec/site/start-page.ts"
 import { fieldsPageHtml } from "#harness/spec/site/fields-page.ts"
+import { formatsPageHtml } from "#harness/spec/site/formats-page.ts"
+import { scenarioPageHtml } from "#harness/spec/site/scenario-page.ts"
 import { framed, permalink, topicsOf } from "#harness/spec/site/frame.ts"
 import { storyOf } from "#harness/spec/site/worked-case.ts"
 
@@ -57,6 +60,8 @@ export const siteFiles = (specification: Specification): Map<string, string> => 
     page(fieldsPage, fieldsPageHtml),
     page(defectsPage, defectsPageHtml),
     page(inputLimitsPage, inputLimitsPageHtml),
+    page(scenarioPage, scenarioPageHtml),
+    page(formatsPage, formatsPageHtml),
     ...specification.components.map((component) =>
       page(pageOf(component.name), (links) => componentPage(links, component))),
     ...specification.components.flatMap((component) =>

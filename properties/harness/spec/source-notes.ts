@@ -5,7 +5,25 @@ import { withoutFileNames } from "#harness/spec/text.ts"
 
 type Texts = Readonly<Record<string, string>>
 
+/** A type of the exported data. */
+export interface DeclaredType {
+  readonly doc: string
+  /** The types whose keys it also has. */
+  readonly bases: ReadonlyArray<string>
+  readonly keys: ReadonlyArray<{
+    readonly name: string; readonly type: string; readonly isOptional: boolean; readonly doc: string
+  }>
+  /** Present if it stands for another type, such as a union. */
+  readonly alias?: string
+  /** The other declared types that it names. */
+  readonly uses: ReadonlyArray<string>
+}
+
 export interface SourceNotes {
+  /** By name. */
+  readonly types: Readonly<Record<string, DeclaredType>>
+  /** By the type of a fault of the simulator: what it does. */
+  readonly faults: Texts
   /** By model file: its opening comment. */
   readonly headers: Texts
   /** By chart: the file that defines it, and the comments on the fields of its context. */

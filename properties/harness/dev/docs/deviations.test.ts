@@ -1,13 +1,7 @@
-import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { page, pageFile } from "#harness/dev/docs/deviations.ts"
 import { packageFile } from "#harness/package-files.ts"
 
 const { notesIn } = await import(packageFile(".toolchain/deviation-notes.js"))
-
-it("docs/reference/deviations.md is up to date", () => {
-  expect(readFileSync(pageFile, "utf8"), "run npm run generate -- deviations").toBe(page())
-})
 
 it.each([
   [

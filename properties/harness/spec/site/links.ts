@@ -20,6 +20,8 @@ export const decisionsPageOf = (component: ComponentSpec, decisions: string): st
 export const manualPage = "manual/index.html"
 export const defectsPage = "defects.html"
 export const fieldsPage = "fields.html"
+export const formatsPage = "formats.html"
+export const scenarioPage = "scenario-format.html"
 export const inputLimitsPage = "input-limits.html"
 export const invariantsPage = "invariants.html"
 

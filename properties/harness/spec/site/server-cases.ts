@@ -4,10 +4,11 @@ import { permalink, type Section } from "#harness/spec/site/frame.ts"
 import { anchors, dataFiles, type Links } from "#harness/spec/site/links.ts"
 import { bullets, type Content, html, type Markup, prose, related, sentence } from "#harness/spec/site/markup.ts"
 
-const caseHtml = (links: Links, { does, id, name, requirements, since }: ServerCaseSpec): Markup => {
+const caseHtml = (links: Links, { does, group, id, name, requirements, since }: ServerCaseSpec): Markup => {
   const anchor = anchors.serverCase(id)
   const cited = requirements.map((requirement) => links.step(requirement))
   return html`<h3 id="${anchor}">${permalink(anchor, sentence(name))} <code class="name">${id}</code></h3>
+    <p>Group: <code>${group}</code></p>
     ${related("Requirements", cited)} ${since !== undefined && html`<p>Only from Kubernetes ${since} on.</p>`}
     <ol>
       ${does.map((text) => html`<li>${prose(text)}</li>`)}

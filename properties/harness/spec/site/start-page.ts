@@ -2,7 +2,9 @@
 import type { ComponentSpec } from "#harness/spec/shape.ts"
 import { firstExample } from "#harness/spec/site/first-example.ts"
 import { framed, groupsOf } from "#harness/spec/site/frame.ts"
-import { anchors, dataFiles, invariantsPage, type Links, pageOf, shortName } from "#harness/spec/site/links.ts"
+import {
+  anchors, dataFiles, formatsPage, invariantsPage, type Links, pageOf, shortName
+} from "#harness/spec/site/links.ts"
 import { facts, html, joined, type Markup, prose, table } from "#harness/spec/site/markup.ts"
 import { stepList } from "#harness/spec/site/steps-section.ts"
 import { unwrapped } from "#harness/spec/text.ts"
@@ -80,7 +82,8 @@ const dataTable = (links: Links): Markup => {
     "data",
     ["File", "Content"],
     [
-      row("data/README.md", "The formats of these files and of a trace."),
+      row("data/README.md", "How to use these files, and the format of a trace."),
+      row(formatsPage, "The keys of these files."),
       row(
         "data/index.json",
         "The version of the export, and the list of its files, with the vectors of the pure rules."
