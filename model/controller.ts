@@ -333,6 +333,7 @@ const expectations = setup({
 
 export const charts = { "controller.sync": sync, "controller.expectations": expectations } as const
 
+/** The owner reference of the object's controller. */
 export const controllerOf = (
   { metadata }: { readonly metadata: { readonly ownerReferences?: ReadonlyArray<OwnerReference> } }
 ): OwnerReference | undefined =>

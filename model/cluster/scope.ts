@@ -42,6 +42,7 @@ export interface Component {
   readonly entity?: string
   /** The events that lead to its initial state in the search. */
   readonly begins?: ReadonlyArray<EventValue>
+  /** The steps that it can take by itself. */
   readonly does?: (view: View) => ReadonlyArray<LocalStep>
   /**
    * The fields of the context that hold times on the component's clock. Undefined and infinite values are not shifted.
@@ -118,7 +119,9 @@ export interface Scope {
   readonly says: string
   readonly components: Readonly<Record<string, Component>>
   readonly channels: Readonly<Record<string, Channel>>
+  /** The increments by which time advances. Time stands still while any component's `urgent` returns true. */
   readonly ticks_ms?: ReadonlyArray<number>
+  /** The greatest numbers of faults. Only channels with `lossy: true` lose or duplicate messages. */
   readonly faults?: {
     readonly losses?: number
     readonly duplicates?: number
@@ -130,6 +133,9 @@ export interface Scope {
   readonly always: Readonly<Record<string, (at: At) => boolean>>
   /** Predicates that must hold in some reachable state, so that the search is not vacuous. */
   readonly sometimes?: Readonly<Record<string, (at: At) => boolean>>
-  /** Under weak fairness, `to` eventually holds after every state in which `from` holds. */
+  /**
+   * Under weak fairness, `to` eventually holds after every state in which `from` holds. The result is inconclusive if
+   * no reachable state satisfies `from`.
+   */
   readonly leadsTo?: Readonly<Record<string, { readonly from: (at: At) => boolean; readonly to: (at: At) => boolean }>>
 }

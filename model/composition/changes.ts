@@ -17,7 +17,7 @@ export const targetOf = ({ apiVersion, kind, metadata: { name, namespace } }: Wo
 
 const nameOf = ({ kind, metadata }: Workload): string => `${kind.toLowerCase()}/${metadata.name}`
 
-/** The changes wait until nothing moves, and these workloads have all their pods. */
+/** The changes wait until no mover has a step, and these workloads have all their pods. */
 export const onceComplete =
   (workloads: ReadonlyArray<Workload>, changes: Changes): Changes =>
   (moment) =>
@@ -25,6 +25,7 @@ export const onceComplete =
       ? changes(moment)
       : []
 
+/** The changes wait until no mover has a step. */
 export const onceQuiescent =
   (changes: Changes): Changes =>
   (moment) =>
@@ -77,6 +78,7 @@ export const deletePod =
   ({ objects }) =>
     activePodsOf(objects, workload).map((target) => ({ says: "delete a pod", requests: [{ verb: "delete", target }] }))
 
+/** Any one machine loses power. It needs the option `losesMachines` of `moversFor`. */
 export const loseMachine: Changes = ({ objects }) =>
   objects.nodes
     .all()
@@ -101,7 +103,7 @@ export const deleteLostNode: Changes = ({ objects }) =>
     .filter(({ metadata }) => objects.machines.named(metadata.name) !== undefined)
     .map((target) => ({ says: `delete the Node ${target.metadata.name}`, requests: [{ verb: "delete", target }] }))
 
-/** Cordons a node. `drainMover` then evicts its pods. */
+/** Cordons a node. With the option `drainsNodes` of `moversFor`, its pods are then evicted. */
 export const drain: Changes = ({ objects }) =>
   objects.nodes.all().map((target) => ({
     says: `drain ${target.metadata.name}`,

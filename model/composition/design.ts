@@ -62,6 +62,7 @@ export const objectWith = <R extends Resource>(resource: R, fields: Identity & P
 }
 
 export interface CustomResource<Spec, Status> {
+  /** It includes the group, and so does the `kind` of each object. */
   readonly kind: CustomKind
   /** Returns a new object, for a scope's `objects` or for a create. */
   object(fields: Identity & { readonly spec?: Spec; readonly status?: Status }): CustomObject<Spec, Status>
@@ -95,7 +96,10 @@ type SubjectOf<Of> =
 /** A resource whose changes wake a controller. Annotate a function's parameters with the type of its objects. */
 export interface Watch<Subject> {
   readonly of: Subjects
-  /** True if a change of the object wakes the controller for this subject (default: for every subject). */
+  /**
+   * True if a change of the object wakes the controller for this subject (default: for every subject). It is asked of
+   * the old and the new version.
+   */
   readonly concerns?: (object: any, subject: Subject) => boolean
   /** False for an update that wakes nothing, as in a predicate of controller-runtime. */
   readonly wakesOnUpdate?: (before: any, after: any) => boolean
@@ -105,20 +109,46 @@ export interface Watch<Subject> {
 export interface Controller<Of extends Subjects, Chart extends AnyStateMachine> {
   /** A noun without an article, such as "operator". */
   readonly name: string
-  /** Controllers of one process share their caches, and crash together (default: the name). */
+  /** Its key in `lag` (default: the name). Controllers of one process share their caches, and crash together. */
   readonly process?: string
-  /** Each object of this resource has its own instance of the chart. */
+  /**
+   * A custom resource, or a built-in one such as "nodes". Each of its objects is a subject, with its own instance of
+   * the chart. A later object with the same name gets a new instance.
+   */
   readonly of: Of
-  /** Its state and context are the controller's memory. A transition may emit one request. */
+  /**
+   * Its state and context are the controller's memory, which a crash resets. A transition may emit one request:
+   * - `{ type: "create", target }` stores the object.
+   * - `{ type: "update", target, object }` replaces `target`, the version that was read, by `object`.
+   * - `{ type: "patch", target, parts }` replaces the given fields of `parts.metadata`, `parts.spec` and
+   *   `parts.status`. A field such as `labels` is replaced whole, and `undefined` removes it. A `resourceVersion` or
+   *   `uid` is a precondition.
+   * - `{ type: "delete", target, preconditions?, propagationPolicy?, isForced? }` deletes the object. Without
+   *   `isForced`, a pod stays until its kubelet has stopped it. The deletion of a missing object is not refused.
+   * - `{ type: "evict", target, preconditions? }` deletes the pod, if its PodDisruptionBudget allows that.
+   * - `{ type: "bind", target, node }` binds the pod.
+   * - `{ type: "get", target }` reads past the cache. The chart then gets `{ type: "got", object }`.
+   * - `{ type: "list", of }` reads a whole resource in the same way, for `{ type: "listed", objects }`.
+   *
+   * By default, a step with a refused request does not happen: the chart keeps its state, and may try again. If the
+   * transition's target state has the event `refused`, the chart instead takes the transition and then gets that event.
+   * If the state has the event `response`, the chart gets `{ type: "response", object }` with the stored object after
+   * an accepted write. The target state of a read must have `got` or `listed`. These four events may assign and change
+   * the state, but may not emit.
+   */
   readonly chart: Chart
-  /** The events that the chart may get next. `objects` and `subject` come from the controller's caches. */
+  /**
+   * The events that the chart may get next. The search tries each one that the chart accepts. `objects` and `subject`
+   * come from the controller's caches, and each resource's cache lags by itself.
+   */
   readonly events: (objects: Observed, subject: SubjectOf<Of>) => Iterable<EventFromLogic<Chart>>
   /** A change of an object of these resources wakes the controller for the subject that controls the object. */
   readonly owns?: ReadonlyArray<Subjects>
+  /** Further resources whose changes wake the controller. `[]` declares that it watches only its subjects. */
   readonly watches?: ReadonlyArray<Watch<SubjectOf<Of>>>
   /** False for an update of a subject that does not wake the controller. */
   readonly wakesOnUpdate?: (before: SubjectOf<Of>, after: SubjectOf<Of>) => boolean
-  /** True if a reconcile with nothing to do is repeated after a while, as with RequeueAfter. */
+  /** True if the subject is reconciled again after a while, as with RequeueAfter or a periodic resync. */
   readonly requeues?: (objects: Observed, subject: SubjectOf<Of>) => boolean
 }
 
@@ -168,7 +198,12 @@ export const controller = <Of extends Subjects, Chart extends AnyStateMachine>(g
   }
 }
 
-/** Replaces the condition of this name in the movers' rules. A mover waits while its new rules allow no write. */
+/**
+ * Replaces the condition of this name in the movers' rules. A mover waits while its new rules allow no write.
+ *
+ * The scheduler considers every node, and ranks those that pass the filters. The `cluster` of its view has `nodes`,
+ * `node(name)`, `podsOn(name)` and `usedOn(name)`.
+ */
 export const withCondition = <View, Write>(
   movers: ReadonlyArray<Mover>,
   name: string,

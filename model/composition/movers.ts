@@ -17,9 +17,11 @@ import { noExecuteTaints } from "#model/objects/taints.ts"
 import { schedulerMover } from "#model/scheduler/steps.ts"
 
 export interface MoverOptions {
-  /** The kinds whose whole status a property reads. */
+  /** The kinds whose whole status is written, even if the scope reads none of it, such as "Deployment". */
   readonly statuses?: ReadonlyArray<string>
+  /** Adds the machines, which the change `loseMachine` needs. */
   readonly losesMachines?: boolean
+  /** Evicts the pods of each node with `spec.unschedulable`. */
   readonly drainsNodes?: boolean
   /** True if the scheduler is known to have the default spread constraints. */
   readonly spreadsByDefault?: boolean
@@ -35,6 +37,7 @@ const reportedFor = (
   return recreates ? ["availableReplicas", "replicas"] : ["availableReplicas"]
 }
 
+/** Returns the scheduler, the kubelets, and the controllers of these objects. */
 export const moversFor = (objects: ReadonlyArray<Stored>, options: MoverOptions = {}): ReadonlyArray<Mover> => {
   const { drainsNodes = false, losesMachines = false, spreadsByDefault = false, statuses = [] } = options
   const has = (kind: Stored["kind"]): boolean => objects.some((object) => object.kind === kind)

@@ -59,6 +59,7 @@ export const podScheduled: StateProperty = {
       : undefined
 }
 
+/** The writes of all movers eventually end. */
 export const settles: StateProperty = {
   id: "app.settles",
   says: "pods eventually stop being created, deleted and restarted",

@@ -88,6 +88,7 @@ export type CountGeneration = (before: Stored, after: Stored) => Stored
 const refused: Result = { isRefused: true }
 const stores = (object: Stored | undefined): Result => ({ isRefused: false, object })
 
+/** Returns a copy in which the given fields of `metadata`, `spec` and `status` are replaced. */
 export const patched = <Patched extends Stored>(object: Patched, parts: Parts): Patched => {
   const entries = Object.entries(parts).map(([part, fields]) => [
     part,

@@ -16,7 +16,9 @@ export const selector = { matchLabels: { app: "web" } }
 
 type PodFields = Partial<GivenPodSpec>
 
-/** One node for each letter, which names its zone: "aab" gives a1, a2 and b1. Each can run `pods` pods. */
+/**
+ * One node for each letter, which names its zone: "aab" gives a1, a2 and b1. Each has 4 CPUs, and can run `pods` pods.
+ */
 export const nodesIn = (zones: string, pods = 110): ReadonlyArray<Node> =>
   [...zones].map((zone, index) => {
     const name = `${zone}${[...zones.slice(0, index + 1)].filter((other) => other === zone).length}`
@@ -42,21 +44,27 @@ const workloadOf = <Sample>(kind: string, name: string, spec: object, pod: PodFi
   return objectOf(kind === "Job" ? "batch/v1" : "apps/v1", kind, name, { selector: own, template, ...spec })
 }
 
+/** Its pods have the label `app: NAME`. The default name is "web". */
 export const deploymentWith = (spec: object, pod: PodFields = {}, name = "web"): Deployment =>
   defaultDeployment(workloadOf("Deployment", name, spec, pod))
 
+/** Its pods have the label `app: NAME`. The default name is "web". */
 export const statefulSetWith = (spec: object, pod: PodFields = {}, name = "web"): StatefulSet =>
   defaultStatefulSet(workloadOf("StatefulSet", name, spec, pod))
 
+/** Its pods have the label `app: NAME`. The default name is "web". */
 export const daemonSetWith = (spec: object, pod: PodFields = {}, name = "web"): DaemonSet =>
   defaultDaemonSet(workloadOf("DaemonSet", name, spec, pod))
 
+/** Its pods have the label `app: NAME`. The default name is "web". */
 export const jobWith = (spec: object, pod: PodFields = {}, name = "web"): Job =>
   withSelector(defaultJob(workloadOf("Job", name, spec, { restartPolicy: "Never", ...pod })))
 
+/** Selects the pods of the workload with this name (default: "web"). */
 export const budgetWith = (spec: object, name = "web"): PodDisruptionBudget =>
   newPodDisruptionBudget(objectOf("policy/v1", "PodDisruptionBudget", name, { selector: selectorFor(name), ...spec }))
 
+/** Selects the pods of the workload with this name. */
 export const serviceFor = (name: string): Service =>
   objectOf("v1", "Service", name, {
     type: "ClusterIP",

@@ -6,7 +6,7 @@ import type { Step } from "#model/events/steps.ts"
 export interface Moment {
   /** The stored objects. */
   readonly objects: Observed
-  /** For each sequence of changes, how many have been made. */
+  /** For each item of `sequences`, how many of its changes have been made. */
   readonly done: ReadonlyArray<number>
   /** True if no mover has a step. */
   readonly isQuiescent: boolean
@@ -15,6 +15,7 @@ export interface Moment {
 /** What a user or a fault does. It need never happen. */
 export interface Change {
   readonly says: string
+  /** The writes that a chart may emit, with `verb` for `type`, and without `evict`. */
   readonly requests: ReadonlyArray<Request>
   /** The same change in a simulated run. */
   readonly step?: Step
@@ -33,17 +34,19 @@ interface Described {
 export interface StateProperty extends Described {
   /**
    * always: no state has a problem. stays: no step leads from a state without a problem to one with a problem.
-   * eventually: no fair run has a problem for ever.
+   * eventually: no fair run has a problem for ever. Reports show `stays` as `always`.
    */
   readonly kind: "always" | "stays" | "eventually"
-  /** The states that it is about (default: all). */
+  /** The states that it is about (default: all). The property is inconclusive if there is none. */
   readonly applies?: (moment: Moment) => boolean
+  /** Returns a text, or undefined if all is well. */
   readonly problem: (moment: Moment) => string | undefined
 }
 
 /** In every fair run, a state that satisfies `from` also satisfies `to`, or is followed by one that does. */
 export interface LeadsToProperty extends Described {
   readonly kind: "leadsTo"
+  /** The property is inconclusive if no state satisfies it. */
   readonly from: (moment: Moment) => boolean
   readonly to: (moment: Moment) => boolean
 }
@@ -63,9 +66,15 @@ export interface DecisionProperty extends Described {
 export type RuleProperty = StateProperty | LeadsToProperty | UpdateProperty | DecisionProperty
 
 export interface RuleBounds {
-  /** By how many commits each cache of a process may be behind (default: 0). */
+  /**
+   * For each process, how many writes its cache of each resource may lack (default: 0). The built-in processes are
+   * `controller-manager` and `scheduler`.
+   */
   readonly lag?: Readonly<Partial<Record<Process, number>>>
-  /** How often a process may crash and forget its own writes and its memory. */
+  /**
+   * How many crashes may happen in all (default: 0). The process restarts at once, and forgets its own writes and its
+   * memory.
+   */
   readonly crashes?: number
   /**
    * By default a restarted process lists the stored objects, as since Kubernetes 1.35. With true, its caches may be as
@@ -77,16 +86,26 @@ export interface RuleBounds {
 }
 
 export interface RuleScope extends RuleBounds {
+  /** The name for `--scope`. */
   readonly name: string
+  /** A sentence for the report. */
   readonly says: string
+  /** The objects of the first state. A workload has no pods yet. */
   readonly objects: ReadonlyArray<Stored>
+  /** Your controllers, and the result of `moversFor` if you need its options. */
   readonly movers: ReadonlyArray<Mover>
   /** The changes of one sequence happen in order. The sequences are independent. */
   readonly sequences: ReadonlyArray<ReadonlyArray<Changes>>
   readonly properties: ReadonlyArray<RuleProperty>
-  /** The controllers, by name, and the items of `sequences` that need not have a step in any state. */
+  /**
+   * The controllers, by name, and the items of `sequences` that need not have a step in any state. Any other without a
+   * step makes the verdict inconclusive.
+   */
   readonly idle?: ReadonlyArray<string | Changes>
-  /** The default controllers and admission plugins that the cluster lacks, such as "garbage-collector". */
+  /**
+   * The default controllers and admission plugins that the cluster lacks, such as "scheduler", "kubelet",
+   * "garbage-collector" or "StorageObjectInUseProtection".
+   */
   readonly leavesOut?: ReadonlyArray<string>
   /** With true, every cache is up to date at some moment during each `after` of a chart. */
   readonly delaysOutlastLag?: boolean

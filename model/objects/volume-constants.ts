@@ -58,7 +58,7 @@ export const isForeignClaim = (pod: Pick<Pod, "metadata" | "spec">, { metadata }
   (pod.spec.volumes ?? []).some((volume) => volume.ephemeral && claimNameOf(pod, volume) === metadata.name)
   && metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid !== pod.metadata.uid
 
-/** "<namespace>/<name>" of the claims that the pod uses. */
+/** "<namespace>/<name>" of the claims that the pod uses, including those of its ephemeral volumes. */
 export const claimsOf = ({ metadata, spec }: Pick<Pod, "metadata" | "spec">): ReadonlyArray<string> => {
   const { volumes } = spec
   if (volumes === undefined) return none

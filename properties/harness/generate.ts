@@ -109,9 +109,11 @@ export const phasesOf = ({ cloud }: Topology): Pick<RunInput, "core_ms" | "heale
   ({ core_ms: cloud === undefined ? core_ms : coreWithCloud_ms, healed_ms })
 
 export interface Options {
+  /** The probability that a run uses each feature of an input's `swarm`. */
   readonly weights?: Weights
-  /** Upper bounds on the lengths of the arrays. Smaller bounds give quicker, shallower runs. */
+  /** The most operations (default: 12, or 60 in a large run). Smaller bounds give quicker, shallower runs. */
   readonly operations?: number
+  /** The most faults (default: 9, or 25 in a large run). */
   readonly faults?: number
 }
 

@@ -31,7 +31,7 @@ export interface Controller<Memory = any> {
   readonly watches?: Readonly<Record<string, (object: OpenObject, cache: Cache) => ReadonlyArray<Key>>>
   /** The number of keys that are reconciled at once (default: 1). */
   readonly workers?: number
-  /** Creates the in-memory state, at each start of the process. */
+  /** Creates the in-memory state at each start of the process, so a crash loses that state. */
   readonly memory?: () => Memory
   readonly reconcile: (key: Key, context: ReconcileContext<Memory>) => Requests<ReconcileResult | void>
 }

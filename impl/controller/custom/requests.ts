@@ -25,7 +25,7 @@ export interface DeleteOptions {
   readonly gracePeriodSeconds?: number
 }
 
-/** Reads the informer caches, which may be stale. */
+/** Reads the informer caches of the resources in `for`, `owns` and `watches`, which may be stale. It returns copies. */
 export interface Cache {
   get<R extends Resource>(resource: R, key: Key): Objects[R] | undefined
   get<O = OpenObject>(resource: string, key: Key): O | undefined
@@ -37,7 +37,10 @@ export interface Cache {
 export type Requests<Result = void> = Generator<unknown, Result, unknown>
 type Stored = { readonly metadata: ObjectMeta }
 
-/** Each method sends one request to the API server, and throws an ApiError if it fails. */
+/**
+ * Each method sends one request to the API server, and throws an ApiError if it fails. A patch is a merge patch unless
+ * its `type` is "json", "strategic" or "apply". A server-side apply takes over conflicting fields.
+ */
 export interface Client {
   get<R extends Resource>(resource: R, key: Key): Requests<Objects[R]>
   get<O = OpenObject>(resource: string, key: Key): Requests<O>

@@ -52,8 +52,11 @@ export interface Context {
 }
 /** The context of a callback that is called for one event. */
 export interface EventContext<E extends Each> extends Context {
+  /** The event with its entry in the trace. */
   readonly line: Line
+  /** The process that recorded the event. */
   readonly actor: string
+  /** What the event is about. */
   readonly entity: string
   /** The object before an update. */
   readonly previous: E extends `${string}.updated` ? Subject<E> : Subject<E> | undefined
@@ -65,7 +68,9 @@ export interface Unless<S, C extends Context = Context> extends Exemption {
 }
 
 export interface Declaration extends Traits {
+  /** A stable identifier, for `--only` and the reports. */
   readonly id: string
+  /** The property as one sentence. */
   readonly says: string
   readonly invariants?: Invariants
   readonly aliases?: ReadonlyArray<string>

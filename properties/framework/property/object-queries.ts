@@ -17,12 +17,13 @@ interface HasConditions<Condition> {
   readonly status?: { readonly conditions?: ReadonlyArray<Condition> | undefined } | undefined
 }
 
-/** Undefined also if the object is, so the result of a look-up needs no test. */
+/** The object's condition of this type. Undefined also if the object is, so the result of a look-up needs no test. */
 export const conditionOf = <Condition extends { readonly type: string }>(
   object: HasConditions<Condition> | undefined,
   type: string
 ): Condition | undefined => object?.status?.conditions?.find((condition) => condition.type === type)
 
+/** True if the condition of this type has the status (default: "True"). */
 export const hasCondition = (
   object: HasConditions<{ readonly type: string; readonly status: string }> | undefined,
   type: string,
@@ -75,6 +76,7 @@ export const requestOf = (resource: string, { spec }: Pick<Pod, "spec">): number
   return requested + amountOf(resource, spec.overhead?.[resource])
 }
 
+/** True if `owner` is the controller of the object. */
 export const isControlledBy = (
   dependent: Parameters<typeof controllerOf>[0],
   owner: { readonly metadata: { readonly uid: string } }

@@ -48,7 +48,7 @@ export interface Violation {
 }
 
 export interface ViolationFields extends Omit<Violation, "decision" | "objects" | "others"> {
-  /** API objects or references. An undefined entry is omitted, so the result of a lookup needs no test. */
+  /** API objects or `{ kind, namespace, name }`. An undefined entry is omitted, so a lookup needs no test. */
   readonly objects?: ReadonlyArray<Referent | undefined> | undefined
 }
 

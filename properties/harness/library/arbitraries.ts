@@ -36,7 +36,10 @@ const runInputOptions: option.OptionTypes<RunInputOptions> = {
   weights: { expected: "a Map from features to probabilities", hasType: (value) => value instanceof Map }
 }
 
-/** Generates inputs for runs of the whole cluster: topology, operations, faults, task order and times. */
+/**
+ * Generates inputs for runs of the whole cluster: topology, operations, faults, task order and times. Without options,
+ * it generates them for the properties of the `holds` that directly follows it.
+ */
 export const runInput = (options: RunInputOptions = {}): fc.Arbitrary<RunInput> => {
   checkFastCheck()
   option.validateOptions("runInput()", options, runInputOptions)
@@ -62,7 +65,10 @@ const topologyType: option.OptionType = {
   hasType: (value) => Array.isArray(Object(value).workers)
 }
 
-/** Generates clusters: the control plane, the workers and their zones, and sometimes storage or a cloud. */
+/**
+ * Generates clusters: the control plane, the workers and their zones, and sometimes storage or a cloud. The values are
+ * plain data, so you can filter or change them.
+ */
 export const topology = (): fc.Arbitrary<Topology> => {
   checkFastCheck()
   const operationKinds = [...everyFeature].filter((feature) => feature.startsWith("operation:"))
@@ -158,7 +164,13 @@ const withDistinctIds = <Item extends { readonly id: number }>(items: ReadonlyAr
   })
 }
 
-/** The input of a run with these parts. */
+/**
+ * The input of a run with these parts. It refuses a fault that the cluster cannot have.
+ *
+ * Each operation and fault has an `id` and begins at its `at_ms`, which the generators put within the first minute. You
+ * may change both, or write your own: `{ type: "machine.powerLoss", machine: "worker-1", id: 1, at_ms: 20_000,
+ * duration_ms: 5_000 }`.
+ */
 export const inputOf = (parts: InputParts): RunInput => {
   option.validateOptions("inputOf()", parts, inputParts)
   option.validateValue("inputOf()", "topology", parts.topology, topologyType)

@@ -56,7 +56,15 @@ const holdsOptions: option.OptionTypes<HoldsOptions> = {
   waitsFor: option.propertyList
 }
 
-/** A predicate for fast-check: runs the cluster, and throws Violated or Inconclusive unless the properties hold. */
+/**
+ * A predicate for fast-check: runs the cluster, and throws Violated or Inconclusive unless the properties hold.
+ *
+ * It throws Inconclusive if a run leaves one of your properties undecided, or gives none of them a case, or if one has
+ * had no case so far. fast-check skips such an input, and fails if it skips too many.
+ *
+ * Three options are stable. `record` is a function that gets every event. `patient` runs each phase to its time limit.
+ * `parts` replaces parts of components, whose types are internal.
+ */
 export const holds = (properties: ReadonlyArray<Property>, options: HoldsOptions = {}): ((input: RunInput) => void) => {
   option.validateValue("holds()", "the first argument", properties, option.propertyList)
   option.validateOptions("holds()", options, holdsOptions)

@@ -20,7 +20,10 @@ interface OtherNames {
 }
 
 export type JudgeOptions = OptionsOf<typeof judgeFlags | typeof historyFlags, "files"> & OtherNames
-/** A history has none of the keys of `Judged`. */
+/**
+ * It has the `verdict` and its `sentence`, the `doubts` that make it inconclusive, the `verdicts` of the claims, and
+ * the `report`. A history has none of the keys of `Judged`.
+ */
 export type JudgeResult = Conclusion & Judged & { readonly report: CommonReport }
 
 const caller = "judge()"

@@ -4,8 +4,9 @@
  */
 import type { CommonReport } from "#harness/report/json.ts"
 
-/** As in the JSON output. */
+/** As in the JSON report, with `property`, `kind`, `objects`, `expected`, `found`, `steps` and `trace`. */
 export type Finding = (typeof CommonReport.Type)["findings"][number]
+/** Its `message` says what could not be checked. */
 export type Reason = (typeof CommonReport.Type)["undecided"][number]
 
 /** A property was violated. The message is the report of the first finding. */

@@ -49,7 +49,7 @@ describe("--properties", () => {
     const [page, example] = ["docs/writing-properties.md", "examples/properties.ts"]
       .map((file) => readFileSync(packageFile(file), "utf8"))
     const blocks = [...page.matchAll(/```ts\n([^]*?)```/g)].map(([, code]) => code)
-    expect([blocks.length, blocks.filter((code) => !example.includes(code))]).toEqual([4, []])
+    expect([blocks.length, blocks.filter((code) => !example.includes(code))]).toEqual([3, []])
   })
   it("counts the premises of the manual's examples, which hold", { timeout: 60_000 }, async () => {
     const { status, stdout } = await check(newDirectory(), "--properties", packageFile("examples/properties.ts"),

@@ -22,9 +22,9 @@ export type Step =
 
 export interface InputOptions {
   readonly step: fc.Arbitrary<Step>
-  /** The most steps in a run (default: 8). */
+  /** The most steps in a run (default: 8). They are 2 ms to 30 s apart. */
   readonly steps?: number
-  /** The most faults in a run (default: 6). */
+  /** The most faults in a run (default: 6). They happen near the steps. */
   readonly faults?: number
 }
 

@@ -17,6 +17,10 @@ export type Manifests = Source | ReadonlyArray<Source>
 export const leftOut = ["from", "controllerFaults"] as const
 type Replaced = "cluster" | "manifests" | "properties"
 
+/**
+ * The fields of a scenario, except `steps`, `from` and `controllerFaults`. A path is a URL, or relative to the current
+ * directory.
+ */
 export interface LayerOptions extends Omit<typeof Settings.Type, Replaced | (typeof leftOut)[number]> {
   /** Deployed before the first step (default: none). */
   readonly manifests?: Manifests
@@ -24,9 +28,12 @@ export interface LayerOptions extends Omit<typeof Settings.Type, Replaced | (typ
   readonly later?: Manifests
   /** A cluster description, or its path (default: 6 nodes in 3 zones). */
   readonly cluster?: NonNullable<(typeof Settings.Type)["cluster"]> | URL
-  /** Checked beside the built-in ones: an array, or the path or URL of a module or of a file of expectations. */
+  /**
+   * Checked beside the built-in ones: an array, or the path or URL of a module or of a file of expectations. Each must
+   * apply at least once.
+   */
   readonly properties?: ReadonlyArray<Property> | string | URL
-  /** The directory for the trace of a violation (default: "plimsoll-out"). */
+  /** The directory for the trace of each failed test (default: "plimsoll-out"). */
   readonly out?: string | URL
   /** Also write the trace of the run to this file, whether the test passes or fails. */
   readonly trace?: string | URL
@@ -34,7 +41,13 @@ export interface LayerOptions extends Omit<typeof Settings.Type, Replaced | (typ
   readonly secretValues?: boolean
 }
 
-/** Any call may fail with these. */
+/**
+ * Any call may fail with these.
+ * - Violated: a property was violated, or a step failed. The run has ended.
+ * - Inconclusive: something could not be checked. It mostly comes from `finish`. The run has ended.
+ * - BadInput: an option, a manifest or an argument is invalid. `cluster:3` in a message means step 3, and the
+ *   deployment is step 1.
+ */
 export type ClusterError = Violated | Inconclusive | BadInput
 
 export type Requested<A> = Effect.Effect<A, ApiError | ClusterError>
@@ -46,11 +59,15 @@ type Given<R extends Name> = R extends Resource ? GivenObjects[R] : object
 export type Which = string | Key
 
 export interface PatchOptions {
-  /** Default: "merge". */
+  /** "merge" (the default), "strategic", "json" or "apply". */
   readonly type?: PatchType
   readonly subresource?: "status" | "scale"
 }
 
+/**
+ * Each method sends one request to the API server, and does not repeat it. A write returns the stored object. As in
+ * kubectl, an unknown field is an error.
+ */
 export interface Requests {
   readonly get: <R extends Name>(resource: R, which: Which) => Requested<Stored<R>>
   /** Without a namespace, it lists all of them. */
@@ -63,6 +80,7 @@ export interface Requests {
     patch: object,
     options?: PatchOptions
   ) => Requested<Stored<R>>
+  /** It does not wait until the object is gone, and neither does `evict`. */
   readonly delete: (resource: Name, which: Which, options?: DeleteOptions) => Requested<void>
   /** A PodDisruptionBudget refuses it with TooManyRequests. */
   readonly evict: (pod: Which) => Requested<void>

@@ -46,17 +46,23 @@ export type Step =
   | { readonly apply: Manifests | (Omit<Body<"apply">, "manifests"> & { readonly manifests?: Manifests }) }
 
 export interface ClusterService extends Requests {
-  /** Performs a step of a scenario. */
+  /** Performs a step of a scenario, as in `step({ drain: "node-a1" })` or `step("heal")`. `steer` is not available. */
   readonly step: (step: Step) => Effect.Effect<void, ClusterError>
   /** Begins a value of the arbitrary `fault()` now. */
   readonly inject: (fault: Fault) => Effect.Effect<void, ClusterError>
   /** Lets simulated time pass: "1m30s" as in a scenario, or a duration of Effect. */
   readonly advance: (by: Duration.Input | (string & {})) => Effect.Effect<void, ClusterError>
-  /** Waits until the application has recovered on the nodes that are up, or until the deadline. */
+  /** Waits until the application has recovered on the nodes that are up, or until a deadline. It does not fail then. */
   readonly settle: Effect.Effect<void, ClusterError>
-  /** Ends every fault, and checks that the application recovers. The end of the scope does this too. */
+  /**
+   * Ends every fault, checks that the application recovers, and returns the ids that held in `checked`. The end of the
+   * scope does this too.
+   */
   readonly finish: Effect.Effect<ScenarioResult, ClusterError>
-  /** The events from the start of the run. The stream ends with the latest one, and lets no time pass. */
+  /**
+   * The events from the start of the run. The stream ends with the latest one and lets no time pass, so it needs no
+   * fork. To wait for a state, use the step `wait`.
+   */
   readonly events: Stream.Stream<Line>
   /** The simulated time since the start of the run. */
   readonly now_ms: Effect.Effect<number>
