@@ -1,6 +1,9 @@
 /**
  * Guards and actions that carry their own descriptions. A guard is a rule: a set of named conditions, each with the one
  * sentence that the exported specification and the failure messages use.
+ *
+ * To add a guard or an action, write its code with its sentence through this file, and name it in the statechart's
+ * `setup`. Compare fields with `comparing`, so that a violation has their values.
  */
 import {
   type ActionFunction,

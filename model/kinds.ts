@@ -1,8 +1,8 @@
 /**
  * The table of kinds: every kind that a component acts on, by the plural name of its resource. The API server, caches,
- * clients and the harness derive from it. A new kind needs a row here and a file objects/<kind>.ts. Charts are named
- * and not imported, because impl/ reads this table and must not import charts as values. Kinds that are only stored are
- * in kinds/stored.ts.
+ * clients and the harness derive from it. A new kind needs a row here, its defaulting and validation in
+ * objects/<kind>.ts, and its rows in objects/fields/. Charts are named and not imported, because impl/ reads this table
+ * and must not import charts as values. Kinds that are only stored are in kinds/stored.ts.
  *
  * Source: discovery and conversion functions of kubernetes v1.36 (subresources, short names, selectable fields);
  * PrepareForCreate of each kind's strategy (generations).

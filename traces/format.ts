@@ -35,9 +35,16 @@ export const Header = Schema.Struct({
   why: Schema.String,
   /** The user's module with the property or the design. A reader prints this path, and must never load it. */
   module: Schema.optionalKey(Schema.String),
-  /** The command that repeats the run with its external process. Its `-f` has one of `repeatedFiles`. */
+  /**
+   * The command that repeats the run with its external process. The word TRACE in it stands for this file, and SCENARIO
+   * for the scenario beside it.
+   */
   repeat: Schema.optionalKey(Schema.String),
-  /** The violation. Absent for a run that held, and in an external trace. */
+  /**
+   * The violation. Absent for a run that held, and in an external trace. It has the `seq` of the violating event, or
+   * the `obligation`, which has `repaired_ms` if it was met late. `reads` has the fields that a user's property read.
+   * `thrownBy` is the id of a property that threw an exception.
+   */
   broke: Schema.optionalKey(Schema.Struct({
     kind: Schema.Literals(["safety", "liveness", "conformance", "crash"]),
     /** The id of the property or chart, and its sentence at the time. Absent in format 1. */
@@ -75,7 +82,10 @@ export const Header = Schema.Struct({
   source: Schema.optionalKey(Schema.Struct({
     file: Schema.String, line: Schema.Number, field: Schema.optionalKey(Schema.String)
   })),
-  /** For a run of a user's design: the steps of its counterexample, and what each controller had in its caches. */
+  /**
+   * For a run of a user's design: its `scope`, the `run` that was generated, and the `steps` of its counterexample.
+   * Each step `says` what happened, and has in `seen` what the controller had in its caches.
+   */
   design: Schema.optionalKey(Schema.Struct({
     steps: Schema.Array(Schema.Struct({ says: Schema.String, seen: Schema.Array(Schema.String) })),
     /** The name of the scope. Absent before format 9. */
@@ -95,7 +105,10 @@ export const Header = Schema.Struct({
   omittedEvents: Schema.optionalKey(Schema.Struct({ count: Schema.Number, sha256: Schema.String })),
   /** True if the file has neither events nor their digest. The simulator computes them from the input. */
   isInputOnly: Schema.optionalKey(Schema.Boolean),
-  /** The run's input: seed, topology, options, operations, faults and choices. Absent in an external trace. */
+  /**
+   * All that `replay` needs: seed, topology, options, operations, faults and choices. `external` lists what real
+   * processes did, and only Plimsoll reads it. Absent in an external trace.
+   */
   input: Schema.optionalKey(Schema.Unknown)
 })
 export type Header = typeof Header.Type

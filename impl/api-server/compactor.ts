@@ -4,6 +4,8 @@
  * Every server tries at each interval. A conditional write of one key decides which one compacts, and the others adopt
  * the key's version. The compaction goes up to the revision at which the server last wrote or read that key.
  * Source: apiserver storage/etcd3/compact.go, v1.36.
+ *
+ * Runs generate the interval, because the default of five minutes is longer than most of them.
  */
 import { Effect } from "effect"
 import { compactionKey as key } from "#impl/api-server/codec.ts"

@@ -4,6 +4,8 @@
  * The health check opens a connection to each machine's first node port or, if a health check port is set, asks there
  * whether the machine has endpoints. A machine that fails enough checks gets no connections, unless all fail.
  * Source: kubernetes.io, "Service: AWS load balancers"; Elastic Load Balancing, "Health checks for your target groups".
+ *
+ * A load balancer passes packets through, so the backend sees the client's address.
  */
 import { Effect } from "effect"
 import { journalOf } from "#impl/journal.ts"

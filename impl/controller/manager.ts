@@ -50,7 +50,9 @@ export const runManager = ({
     const all = Effect.forEach(controllers, (controller) => {
       onControllerStarted(controller.name)
       const run = runOf?.(controller.name, controller.run) ?? controller.run
-      // Each controller has its own rate limit. The informers and the leader elector use separate clients.
+      // Each controller has its own rate limit, as in kube-controller-manager. Only this limit slows a ReplicaSet whose
+      // pods are all rejected. The informers and the leader elector use separate clients. The scheduler and the kubelet
+      // have no such limit.
       return Effect.provideService(run, Client,
         withRateLimit(client, process, rateLimit.rate_per_s, rateLimit.burst))
     }, { concurrency: "unbounded", discard: true })

@@ -1,6 +1,8 @@
 /**
  * One probe of one container: its schedule, and how its outcomes determine its result. Spec: model/kubelet/probe.ts.
  * Deviates: The count of consecutive probe failures is reset when the container restarts; Kubernetes keeps counting.
+ *
+ * A probe records only the outcomes that can change its result. Otherwise most of a trace would be successful probes.
  */
 import type { Timer } from "#impl/ports.ts"
 import type { ContainerState as Run } from "#impl/ports/runtime.ts"

@@ -4,6 +4,8 @@
  * The storage is external to all machines and has its own network. It does no fencing: it attaches a volume to as many
  * nodes as requested, and a node keeps writing to a mounted volume after it is detached. Mounts live in the machine's
  * memory: they outlive every process and are lost with the machine's power.
+ *
+ * Without fencing, a double attachment shows as two writers.
  */
 import { Context, type Effect, Schema } from "effect"
 

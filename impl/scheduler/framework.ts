@@ -2,6 +2,9 @@
  * The interface of scheduler plugins: pure functions of a pod and a snapshot of the nodes. Each plugin can be used on
  * its own.
  * Source: staging/src/k8s.io/kube-scheduler/framework/interface.go, v1.36.
+ *
+ * So plugins can also replay a real scheduler's decisions. They keep no state, which makes preemption with affinity
+ * slow in large clusters.
  */
 import type { DeviceEvent } from "#impl/scheduler/devices.ts"
 import type { DeviceAttempt } from "#impl/scheduler/devices/attempt.ts"

@@ -1,4 +1,9 @@
-/** Every property that Plimsoll checks, in the order in which violations at the same event are reported. */
+/**
+ * Every property that Plimsoll checks, in the order in which violations at the same event are reported.
+ *
+ * To add a property, enter its declaration in its component's list. It also needs a situation or a stored input that
+ * meets its premise.
+ */
 import { properties as apiServer } from "#properties/kubernetes/api-server.ts"
 import { properties as client } from "#properties/kubernetes/client.ts"
 import { properties as cloudControllerManager } from "#properties/kubernetes/cloud-controller-manager.ts"

@@ -1,4 +1,10 @@
-/** The modes: what selects each, its flags, and where its code is. */
+/**
+ * The modes: what selects each, its flags, and where its code is.
+ *
+ * To add a mode, write its flags.ts and a run.ts that returns a `Report`. Register it here, and a new command also in
+ * verdict-commands.ts. To add a flag, declare it in the flags.ts of each mode that has it, and give the other modes a
+ * row in refusals.ts. If several modes have it, add it to flag-cells.integration.test.ts.
+ */
 import { type CampaignFlags, campaignFlags, mergeFlags, workloadFlags } from "#harness/modes/campaign/flags.ts"
 import { componentFlags } from "#harness/modes/component/flags.ts"
 import { controllerFlags } from "#harness/modes/controller/flags.ts"

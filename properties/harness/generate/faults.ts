@@ -1,4 +1,9 @@
-/** Generates and simplifies single faults. Correlated faults are in scenarios.ts. */
+/**
+ * Generates and simplifies single faults. Correlated faults are in scenarios.ts.
+ *
+ * To add a fault, write its schema in model/events/faults/kinds.ts and its effect in impl/sim/faults/effects.ts.
+ * Generate it here, and name it in docs/reference/simulator.md.
+ */
 import * as fc from "fast-check"
 import type { Fault, FaultOf } from "#model/events/faults.ts"
 import { fastestClock, slowestClock, spotNotices_ms } from "#model/limits/hardware.ts"

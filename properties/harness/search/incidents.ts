@@ -5,6 +5,8 @@
  * count, such as `minAvailable`, gets a number at the limit of the premise. A fault of a node hits the node with the
  * most pods. A response begins at a state, such as "the Node is Unknown", and the scene gets any feature that the
  * response needs. A further step may come when a timer is half over, or just before it fires.
+ *
+ * The most promising pairs of a fault and a response are extended by up to two steps or features.
  */
 import type { Random } from "#harness/generate/directed/random.ts"
 import type { Shard } from "#harness/options/shard.ts"

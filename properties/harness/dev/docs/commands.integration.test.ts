@@ -137,6 +137,7 @@ it("getting started works in a project, and so do the README's and the library's
   // Vitest would also run the copies of the library's examples.
   rmSync(join(project, "examples"), { recursive: true })
   for (const block of blocksOf("docs/reference/library.md")) await runBlock(block, project)
+  cpSync(packageFile("examples/vitest/skip-inconclusive.test.ts"), join(project, "skip-inconclusive.test.ts"))
   await succeed("npx vitest run own-property.test.ts skip-inconclusive.test.ts", project)
   const example = readFileSync(packageFile("examples/properties.ts"), "utf8")
   await runBlock({ lang: "ts", text: `// my-properties.ts\n${example}` }, project)
@@ -149,7 +150,7 @@ it("the installed package checks the example controller and the example recordin
 })
 
 const pagesWithOutput = ["debugging", "model-checking", "own-implementation", "real-clusters",
-  "node-upgrade", "own-design", "writing-properties", "reference/histories", "reference/scenarios"]
+  "node-upgrade", "own-design", "writing-properties", "reference/stores", "reference/scenarios"]
 it.each(pagesWithOutput)("docs/%s.md shows real output", async (page) => {
   const blocks = blocksOf(`docs/${page}.md`).filter(({ lang }) => lang === "console")
   expect(blocks).not.toEqual([])

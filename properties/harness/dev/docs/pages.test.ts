@@ -10,7 +10,6 @@ import { mermaid } from "#model/draw.ts"
 import { Fault } from "#model/events/faults.ts"
 import { Line } from "#model/events.ts"
 import { kinds } from "#model/kinds.ts"
-import { focusAreaNames } from "#harness/generate/focus-areas.ts"
 import { packageFile } from "#harness/package-files.ts"
 import * as effect from "#harness/library/effect.ts"
 import * as library from "#properties/library.ts"
@@ -98,7 +97,6 @@ it.each(withExcerpts)("the excerpts in %s stand in the files that they name", (p
 describe("the manual", () => {
   it.each([
     ["fault", "reference/simulator", Fault.members.map(({ fields }) => fields.type.schema.literal)],
-    ["focus area", "reference/simulator", focusAreaNames],
     ["scope", "model-checking", scopes.map(({ name }) => name)],
     ["export", "reference/library", Object.keys(library)],
     ["export", "reference/effect", Object.keys(effect).map((name) => name === "Cluster" ? "Cluster.layer" : name)],
@@ -124,8 +122,7 @@ describe("the manual", () => {
   it.each([
     ["examples/vitest/cluster.test.ts", "reference/library"], ["examples/scope/scope.ts", "reference/library"],
     ["examples/scenario/lost-node.scenario.yaml", "reference/scenarios"],
-    ["examples/scenario/scenario.test.ts", "reference/library"],
-    ["examples/vitest/own-inputs.test.ts", "reference/library"], ["examples/vitest/effect.test.ts", "reference/effect"],
+    ["examples/vitest/effect.test.ts", "reference/effect"],
     ["examples/vitest/regression.test.ts", "debugging"],
     ["examples/own-trace.ndjson", "own-implementation"]
   ])("shows %s as it is", (file, page) => {

@@ -1,4 +1,9 @@
-/** The table of all kinds of operations. */
+/**
+ * The table of all kinds of operations.
+ *
+ * To add an operation, write a row in model/events/operations/kinds.ts and a file in this folder. Register it here and
+ * in ../directed/profiles.ts.
+ */
 import type { Operation } from "#model/events/operations.ts"
 import { roundedTime } from "#harness/generate/numbers.ts"
 import { finalization } from "#harness/generate/operations/finalize.ts"

@@ -5,7 +5,8 @@ import { profiles } from "#harness/external/server/profile-names.ts"
 import { isolationFlags } from "#harness/external/program-flags.ts"
 
 export const profile = choice(
-  "api is the API server alone; controllers adds garbage collection and namespace deletion; cluster adds the rest",
+  "api is etcd and the API server; controllers adds garbage collection, namespace deletion, default ServiceAccounts " +
+    "and kube-root-ca.crt; cluster adds the rest",
   profiles
 )
 

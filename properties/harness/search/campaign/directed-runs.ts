@@ -1,6 +1,8 @@
 /**
  * The runs about one component, as plain data for a worker. Their directors prefer what earlier runs have not tried, so
  * a run carries those counts, and its result has what it has added.
+ *
+ * After most changes such a run waits for the cluster to settle, so that the next operation cannot hide a wrong state.
  */
 import type { DirectedRun } from "#harness/generate/directed/director.ts"
 import { Random } from "#harness/generate/directed/random.ts"

@@ -4,6 +4,8 @@
  * Up to 24 situations share a cluster. After the first CPU minute, they get over a third of the work until each has
  * been played once. The seed sets their order. Those that concern --about, or the kinds that a user's properties read,
  * come first. The largest come last.
+ *
+ * The campaign also varies them: it joins two, sets a field to an extreme that validation accepts, or adds a fault.
  */
 import type { Topic } from "#harness/search/campaign/run-sources.ts"
 import { areasOf } from "#harness/generate/component-runs.ts"

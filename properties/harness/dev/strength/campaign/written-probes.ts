@@ -1,6 +1,10 @@
 /**
  * The probes that cannot be derived: the bug replaces a constant, a service, or a function with an effect. Some bugs
  * change nearly every run, but do harm only in a few. Their probes name what the harm needs.
+ *
+ * To add a planted bug, write a row in properties/harness/bugs/ that replaces parts of a component. If its probe cannot
+ * be derived, write one here. Then make traces/bugs/ID.json with `plimsoll bugs --only ID --markdown
+ * traces/bugs/README.md` and `plimsoll convert-to-triggers`. `bugs --keep` updates only the descriptions.
  */
 import * as Log from "#impl/etcd/log.ts"
 import type { Fault } from "#model/events/faults.ts"

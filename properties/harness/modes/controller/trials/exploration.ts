@@ -1,4 +1,9 @@
-/** Chooses the generated sequences, plays them a few in each trial, and derives further ones from what they show. */
+/**
+ * Chooses the generated sequences, plays them a few in each trial, and derives further ones from what they show.
+ *
+ * To add a sequence, write a file in sequences/, and register it here. To add a check, write a file in checks/, and
+ * register it in examination.ts and properties/operator.ts. Either needs a bug in examples/operator/website.
+ */
 import type { ScriptObject, Step, StepOf } from "#model/events/steps.ts"
 import { equal } from "#model/objects/equality.ts"
 import { type Baseline, existingIn } from "#harness/modes/controller/trials/baseline.ts"
