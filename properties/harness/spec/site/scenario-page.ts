@@ -13,6 +13,7 @@ interface JsonSchema {
   readonly required?: ReadonlyArray<string>
   readonly items?: JsonSchema
   readonly anyOf?: ReadonlyArray<JsonSchema>
+  readonly allOf?: ReadonlyArray<JsonSchema>
   readonly enum?: ReadonlyArray<string | number>
 }
 
@@ -40,7 +41,7 @@ const fieldList = ({ properties = {}, required = [] }: JsonSchema, omitted?: str
 
 const fieldRows = ({ properties = {} }: JsonSchema, prefix = ""): ReadonlyArray<Markup> =>
   Object.entries(properties).flatMap(([name, field]) => [
-    row(code(prefix + name), prose(field.description ?? "")),
+    row(code(prefix + name), prose(field.description ?? field.allOf?.[0]?.description ?? "")),
     ...fieldRows(field, `${prefix}${name}.`)
   ])
 
