@@ -22,6 +22,8 @@ const isComplete = ({ data }: Secret): boolean => Boolean(data?.["token"]) && Bo
 
 const due = ({ accountUid, secret }: View): ReadonlyArray<Work<Write>> => {
   if (accountUid !== undefined) {
+    // The API server refuses every change to the data of an immutable Secret.
+    if (secret.immutable === true) return []
     return isComplete(secret) ? [] : [{ name: "token", write: "secret.filled", detail: "it lacks its token" }]
   }
   const detail = "it still exists, although its ServiceAccount does not"
@@ -39,7 +41,7 @@ const chart = decisionChart<View, Write>({
     "secret.deleted": "Deletes the Secret, with its uid as a precondition."
   },
   work: {
-    token: "The state is owned, and the data lack the token or the namespace.",
+    token: "The state is owned, the Secret is not immutable, and its data lack the token or the namespace.",
     deletion: "The state is orphaned, and the Secret has no deletionTimestamp."
   },
   states: {

@@ -28,7 +28,10 @@ export const serviceAccountTokenSteps = defineSteps({
           rules: ["namesAccount"]
         }
       },
-      notes: ["With `--root-ca-file`, the controller also keeps the cluster's certificate in `ca.crt`."],
+      notes: [
+        "With `--root-ca-file`, the controller also keeps the cluster's certificate in `ca.crt`.",
+        "The API server refuses the update of an immutable Secret, so that Secret stays as it is."
+      ],
       source: "tokens_controller.go generateTokenIfNeeded"
     },
     "token.delete": {

@@ -66,7 +66,7 @@ export const properties: ReadonlyArray<Property> = [
   }),
   settled(tokenController, {
     id: "service-account-token.converges",
-    says: "at quiescence each token Secret has a ServiceAccount and a token",
+    says: "at quiescence each token Secret has a ServiceAccount, and a token unless it is immutable",
     needs: [writersAndFaults]
   })
 ]
