@@ -32,13 +32,21 @@ const rejectionMessages: Readonly<Record<FixedRejectionReason, RegExp>> = {
 }
 const lowOnResource = /^The node was low on resource: (memory|ephemeral-storage|pids)\. (Threshold quantity: .*)?$/
 
-/** True if the message fits the reason. `wasAdmitted`: the pod had been admitted. */
-const isExplained = (pod: Pod, reason: string, message: string, wasAdmitted: boolean): boolean => {
+/** A pod can be resized between its rejection and the write of its status. */
+const hasRequested = ({ now }: History, pod: Pod, resource: string, amount: number): boolean =>
+  requestsOf(pod.spec)[resource] === amount
+  || now.pods.versions(pod.metadata.uid).some(({ object }) => object && requestsOf(object.spec)[resource] === amount)
+
+/** True if the message fits the reason. */
+const isExplained = (pod: Pod, history: History): boolean => {
+  const { containerStatuses, message = "", reason = "" } = pod.status
+  const wasAdmitted = containerStatuses !== undefined
   const rejectionMessage = message.startsWith(rejected) ? message.slice(rejected.length) : ""
   if (reason.startsWith("OutOf")) {
     const [, resource = "", ...numbers] = shortfall.exec(rejectionMessage) ?? []
     const [requested = 0, used = 0, capacity = 0] = numbers.map(Number)
-    return reason === `OutOf${resource}` && requested === requestsOf(pod.spec)[resource] && requested + used > capacity
+    return reason === `OutOf${resource}` && hasRequested(history, pod, resource, requested)
+      && requested + used > capacity
   }
   if (Object.hasOwn(rejectionMessages, reason)
     && rejectionMessages[reason as FixedRejectionReason].test(rejectionMessage)) return true
@@ -71,10 +79,10 @@ const explains = withTraits(ofPostedPods({
   while: ({ status }, { event }) => event.shown === undefined
     && (status.reason !== undefined || (status.containerStatuses === undefined && isTerminal(status.phase))),
   check: (pod, { history }) => {
-    const { conditions = [], containerStatuses, message = "", phase, reason = "" } = pod.status
+    const { conditions = [], message = "", phase, reason = "" } = pod.status
     // A shutdown keeps the phase Succeeded (killPods in nodeshutdown_manager.go).
     const hasEnded = phase === "Failed" || (phase === "Succeeded" && reason === "Terminated")
-    if (!hasEnded || !isExplained(pod, reason, message, containerStatuses !== undefined)) {
+    if (!hasEnded || !isExplained(pod, history)) {
       return `with phase ${phase}, reason "${reason}" and message "${message}"; ` +
         "expected phase Failed and Kubernetes' message for that reason"
     }
