@@ -224,12 +224,11 @@ it("a pod with a reason may be Succeeded after a shutdown, but not after an evic
 })
 
 it("a rejection may name the request from before a resize, but none that the pod never had", () => {
-  const upon = { actor: "kubelet/worker-1", event: "podWorker.rejected", nth: 1, delay_ms: 0 }
-  const pause = { id: 1, at_ms: 0, upon, duration_ms: 10_000, type: "process.pause", process: "kubelet/worker-1" }
-  const resize = patch("pods", "p", { spec: requesting("6") }, { ...strategic, subresource: "resize" })
+  const pause = { id: 1, at_ms: 4_000, duration_ms: 10_000, type: "process.pause", process: "kubelet/worker-1" }
+  const resize = patch("pods", "p", { spec: requesting("3") }, { ...strategic, subresource: "resize" })
   const { lines } = runOf({ p: requesting("5", { nodeName: "worker-1" }) }, 30_000, [pause], [session(10_000, resize)])
   const { object: failed } = lines.find(({ event }) => event.object?.status?.phase === "Failed").event
-  expect(failed.spec.containers[0].resources.requests.cpu).toBe("6")
+  expect(failed.spec.containers[0].resources.requests.cpu).toBe("3")
   expect(failed.status.message).toContain("requested: 5000")
   expect(violates("kubelet.failure-reason-correct", replaced(lines, "requested: 5000", "requested: 5500"))).toBe(true)
 })
