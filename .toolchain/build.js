@@ -14,7 +14,7 @@
 import { execFileSync } from "node:child_process"
 import { createHash } from "node:crypto"
 import { existsSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs"
-import { dirname, posix } from "node:path"
+import { dirname, posix, resolve } from "node:path"
 import { fileURLToPath } from "node:url"
 import { build } from "rolldown"
 import { globSync } from "tinyglobby"
@@ -73,14 +73,14 @@ const effectIndex = {
     : readFileSync("node_modules/effect/dist/index.js", "utf8").replaceAll(/"\.\/(.+?)\.js"/g, '"effect/$1"')
 }
 
-const simulationEntry = "properties/harness/library/simulation"
-/** properties/harness/library/load-simulation.ts says why the source does not do this itself. */
+const simulationModules = [
+  "#harness/library/arbitraries.ts", "#harness/library/holds.ts", "#properties/kubernetes/all.ts"
+]
 const simulationOnFirstUse = {
   name: "simulation-on-first-use",
-  load: (/** @type {string} */ id) => !id.endsWith("load-simulation.ts") ? null : `
-    import { createRequire } from "node:module"
-    import { packageFile } from "#harness/package-files.ts"
-    export const loadSimulation = () => createRequire(import.meta.url)(packageFile("dist/lib/${simulationEntry}.js"))`
+  resolveId: (/** @type {string} */ id, /** @type {string | undefined} */ importer) =>
+    importer === resolve("properties/library.ts") && simulationModules.includes(id)
+      ? resolve(".toolchain/library-on-first-use.js") : null
 }
 
 const buildLibrary = () => bundle({
@@ -88,7 +88,10 @@ const buildLibrary = () => bundle({
   external: [/^effect\//, ...importsOf(["fast-check", ...unbundled])],
   treeshake: { moduleSideEffects: [{ test: /^effect\//, external: true, sideEffects: false }] },
   checks: { ineffectiveDynamicImport: false },
-  input: Object.fromEntries([...libraryEntries, `${simulationEntry}.ts`].map((file) => [file.slice(0, -3), file])),
+  input: {
+    ...Object.fromEntries(libraryEntries.map((file) => [file.replace(/\.ts$/, ""), file])),
+    simulation: resolve(".toolchain/library-simulation.js")
+  },
   // Vitest leaves .mjs files to Node even in a linked checkout, so `require` and `import` share one copy of each.
   output: { ...commonOutput, dir: "dist/lib", chunkFileNames: "chunks/[name]-[hash].mjs" }
 })

@@ -7,7 +7,11 @@ import type { ScenarioObject } from "#harness/scenario/schema.ts"
 import type { SessionVerdict } from "#harness/external/server/verdict.ts"
 import { shareLibrary } from "#harness/options/shared-library.ts"
 
-export { fault, holds, inputOf, properties, runInput, topology, workload } from "#harness/library/on-first-use.ts"
+// The build makes these three lines load their modules at the first use: see .toolchain/library-on-first-use.js.
+export { fault, inputOf, runInput, topology, workload } from "#harness/library/arbitraries.ts"
+export { holds } from "#harness/library/holds.ts"
+export { properties } from "#properties/kubernetes/all.ts"
+
 export { Inconclusive, Violated } from "#harness/library/verdict-errors.ts"
 export type { Finding, Reason } from "#harness/library/verdict-errors.ts"
 export type { Fault } from "#model/events/faults.ts"

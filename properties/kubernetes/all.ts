@@ -43,4 +43,5 @@ export const byComponent: Readonly<Record<string, ReadonlyArray<Property>>> = {
   storage, cluster, rest
 }
 
+/** Every property that `plimsoll check` checks. */
 export const properties: ReadonlyArray<Property> = Object.values(byComponent).flat()

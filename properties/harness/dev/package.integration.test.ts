@@ -135,7 +135,7 @@ describe("the tarball", () => {
       import { inspect } from "node:util"
       const loaded = []
       registerHooks({ load: (url, context, next) => (loaded.push(url), next(url, context)) })
-      const isLoaded = () => loaded.some((url) => url.endsWith("/library/simulation.js"))
+      const isLoaded = () => loaded.some((url) => url.endsWith("/lib/simulation.js"))
       const { always, check, properties } = await import("plimsoll")
       const own = always({ id: "own.named", says: "a pod has a name", each: "pods", check: () => true })
       assert.equal(isLoaded(), false)
