@@ -6,6 +6,7 @@ import { equal } from "#model/objects/equality.ts"
 import type { Namespace } from "#model/objects/namespace.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { requestsOf } from "#model/objects/requests.ts"
 import { hasAffinity, mustSpread } from "#model/scheduler/binding-rules.ts"
 import { type Labelled, matchesSelector, selectsNode } from "#model/scheduler/fit.ts"
 import {
@@ -159,3 +160,18 @@ export const omittedWakeUps: ReadonlyArray<OmittedWakeUp> = [
     }
   }
 ]
+
+/**
+ * True if the pod may fit beside the bound version of another pod, but not beside the version that the scheduler had
+ * assumed. The scheduler treats the bound version as a new pod, so no hint compares it with the assumed one.
+ * Source: pkg/scheduler/eventhandlers.go updatePod, addAssignedPodToCache, v1.36.
+ */
+export const isFreedByBinding = (pod: Pod, assumed: Pod, bound: Pod, namespaces: NamespaceTest): boolean => {
+  if (avoidEachOther(pod, assumed, namespaces) && !avoidEachOther(pod, bound, namespaces)) return true
+  if (mustSpread(pod) && countsFor(pod, assumed) && !countsFor(pod, bound)) return true
+  if (hasAffinity(pod) && matchesAffinity(pod, assumed, namespaces) && !matchesAffinity(pod, bound, namespaces)) {
+    return matchesAffinity(pod, pod, namespaces)
+  }
+  const [was, is] = [requestsOf(assumed.spec), requestsOf(bound.spec)]
+  return Object.keys(requestsOf(pod.spec)).some((resource) => (is[resource] ?? 0) < (was[resource] ?? 0))
+}

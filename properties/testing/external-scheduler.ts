@@ -81,6 +81,13 @@ export class ExternalScheduler {
     return this.put("pods", this.#pods.get(name)!)
   }
 
+  /** Sets the label `app` of a pod, as a user does. */
+  relabel(name: string, app: string): this {
+    const pod = this.#pods.get(name)!
+    this.#pods.set(name, { ...pod, metadata: { ...pod.metadata, labels: { app } } })
+    return this.put("pods", this.#pods.get(name)!)
+  }
+
   /** Removes a pod, as its kubelet does. */
   remove(name: string): this {
     const [, by, event, entity] = this.#commits.drop(0, "pods", this.#pods.get(name)!)

@@ -8,7 +8,7 @@ import { nodeFor } from "#model/scheduler/due.ts"
 import { nodeOf } from "#model/scheduler/fit.ts"
 import { hasInterPodConstraints } from "#model/scheduler/inter-pod-constraints.ts"
 import { isPending, type View, type Write } from "#model/scheduler/view.ts"
-import { omittedWakeUps } from "#model/scheduler/wake-ups.ts"
+import { isFreedByBinding, omittedWakeUps } from "#model/scheduler/wake-ups.ts"
 import { committed, type History } from "#properties/framework/history.ts"
 import { slow, viewLag_ms } from "#properties/framework/history/bounds.ts"
 import { inventoryResources } from "#properties/framework/obstacles/devices.ts"
@@ -19,6 +19,7 @@ import {
   dependsOnUnknownNamespace,
   unknownNamespace
 } from "#properties/framework/obstacles/constraints.ts"
+import { ChangedWhileAssumed } from "#properties/kubernetes/scheduler/changed-while-assumed.ts"
 import { Decisions } from "#properties/kubernetes/scheduler/decisions.ts"
 import { changesInventory, deviceWaits } from "#properties/kubernetes/scheduler/devices/waits.ts"
 import { schedulingQueue } from "#properties/kubernetes/scheduler/placements.ts"
@@ -71,11 +72,26 @@ const waitsForFlush = (history: History, pod: Pod, revision: number): ReadonlyAr
   return []
 }
 
+const changedWhileAssumed: Exemption = {
+  name: "no-wake-up-for-changed-assumed-pod",
+  reason: "A pod that changes between its scheduling cycle and its binding wakes none of the pods that it kept out."
+}
+
+/** The committed state never shows the assumed version, so the pod may have fitted there before this binding. */
+const waitsAfterBinding = (history: History, pod: Pod): ReadonlyArray<Postponement> => {
+  const changed = history.part(ChangedWhileAssumed).since(history.now.pods.first(pod.metadata.uid)!.at_ms)
+  const others = changed.filter(({ bound }) => bound.metadata.uid !== pod.metadata.uid)
+  if (others.length === 0) return []
+  const { namespaces } = history.part(CommittedCluster).clusterOf(history.now)
+  const freeing = others.find(({ assumed, bound }) => isFreedByBinding(pod, assumed, bound, namespaces))
+  return freeing ? [{ exemption: changedWhileAssumed, until_ms: flushedBy_ms(history, freeing.at_ms) }] : []
+}
+
 const waitsOf = (history: History, pod: Pod, cause: Change | undefined): ReadonlyArray<Postponement> => {
   // The cause is searched for only once the work is overdue, which the end of a recording does not wait for.
   if (cause === undefined && history.end_ms === undefined) return []
   if (dependsOnUnknownNamespace(history, pod)) return [{ exemption: unknownNamespace, until_ms: Infinity }]
-  const waits = [...waitsForFlush(history, pod, cause?.revision ?? Infinity)]
+  const waits = [...waitsForFlush(history, pod, cause?.revision ?? Infinity), ...waitsAfterBinding(history, pod)]
   for (const { at_ms, exemption } of deviceWaits(history, pod))
     waits.push({ exemption, until_ms: flushedBy_ms(history, at_ms) })
   const ahead = cause === undefined ? 0 : history.part(CommittedCluster).waitingAt(cause.line) - 1
@@ -86,6 +102,7 @@ const waitsOf = (history: History, pod: Pod, cause: Change | undefined): Readonl
 const observer = (history: History): Observer<View, Write> => {
   const decisions = history.part(Decisions)
   const clusters = history.part(CommittedCluster)
+  history.part(ChangedWhileAssumed)
   return {
     decisionAt: (line) => {
       const decision = decisions.at(line)
