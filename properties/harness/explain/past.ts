@@ -88,13 +88,7 @@ export class Past {
     this.history = history
     this.lines = trace.lines.slice(0, seq + 1)
     history.epoch_ms = epochOf_ms(trace.lines)
-    const shown = new Set(this.lines.flatMap(({ event }) => (isChange(event) ? event.resource : [])))
-    for (const component of watchesComponents ? componentsIn(this.lines[0], coverage, shown) : []) {
-      this.watches.set(component, watchOf(history, component, "why"))
-    }
-    for (const { uses = [] } of Object.values(obstaclesByStep).flat()) {
-      for (const part of uses) history.part(part)
-    }
+    if (watchesComponents) this.#watchComponents(coverage)
     for (const line of this.lines) {
       this.#follow(line)
       if (noted.has(line.seq)) this.owedWork.set(line.seq, owedWorkOf(line, history, this.watches))
@@ -112,6 +106,16 @@ export class Past {
         if (!this.#dependents.has(uid)) this.#dependents.set(uid, [])
         this.#dependents.get(uid)!.push(object)
       }
+    }
+  }
+
+  #watchComponents(coverage: Coverage): void {
+    const shown = new Set(this.lines.flatMap(({ event }) => (isChange(event) ? event.resource : [])))
+    for (const component of componentsIn(this.lines[0], coverage, shown)) {
+      this.watches.set(component, watchOf(this.history, component, "why"))
+    }
+    for (const { uses = [] } of Object.values(obstaclesByStep).flat()) {
+      for (const part of uses) this.history.part(part)
     }
   }
 
