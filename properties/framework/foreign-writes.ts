@@ -86,6 +86,7 @@ export const ownedParts = {
     ...status("nodes", ["kubelet.nodeStatus", "node-lifecycle.", "cloud-node-lifecycle."]),
     isOwnedAtCreation: true
   },
+  "nodes/volumesAttached": part("nodes", ({ status }) => status.volumesAttached, []),
   "nodes/taints": part("nodes", conditionTaints, ["node-lifecycle."]),
   "leases/spec": part("leases", ({ spec }) => spec, ["leader-election.", "node-lifecycle."]),
   "leases/owners": part("leases", ({ metadata }) => metadata.ownerReferences, []),

@@ -52,7 +52,8 @@ const listsAttachedVolumes = eventually({
   }
 })
 
-const traits: Traits = { releasedBy: ["volumeattachments/status"] }
+/** The controller reads a Node's volumesAttached only at its start, so it does not correct another client's write. */
+const traits: Traits = { releasedBy: ["volumeattachments/status", "nodes/volumesAttached"] }
 
 export const properties: ReadonlyArray<Property> = sharing(traits, [
   listsAttachedVolumes,

@@ -20,3 +20,17 @@ it("a Node may lack an attached volume only after a fault, and if the volume's c
   expectNearMiss("uncertain-attachment", withUnlistedVolume(restarted(), "Bound")).toContain("lists 0 volumes")
   expect(withUnlistedVolume(new Outcomes(), "Released")).toContain("lists 0 volumes")
 })
+
+it("a Node may list a volume that is not attached only if a user has written that", () => {
+  const node = objectOf("Node", "one", {}, { annotations: { [managedByController]: "true" } })
+  const volumesAttached = [{ name: "kubernetes.io/csi/d^h", devicePath: "" }]
+  const listedBy = (writer) =>
+    new Outcomes()
+      .put(1, "nodes", node)
+      .writtenBy("external/kubectl")
+      .put(2, "nodes", { ...node, status: { volumesAttached } })
+      .writtenBy(writer)
+      .check("attach-detach.volumes-attached-converges")
+  expect(listedBy("external/kubectl")).toBe("foreign-write")
+  expect(listedBy("kube-controller-manager")).toContain("lists 1 volumes")
+})
