@@ -168,11 +168,11 @@ describe("a wake-up that Kubernetes omits", () => {
   })
 
   it("is the binding of a pod that was assumed with a label which kept the pod out", () => {
-    const name = "no-wake-up-for-changed-assumed-pod"
     const relabelled = (from, beforeBinding_ms = 1) =>
       oneNode().pod("q", { app: from }).pod("p", avoidsWeb).relabel("q", "other").wait(beforeBinding_ms).bind("q", "a")
-    expect(boundAfter(relabelled("web"), 300_000)).toBe(name)
-    expectNearMiss(name, boundAfter(relabelled("web"), 450_000)).toContain("it fits a")
+    expect(boundAfter(relabelled("web"), 300_000)).toBe("no-wake-up-for-changed-assumed-pod")
+    const late = boundAfter(relabelled("web"), 450_000)
+    expectNearMiss("no-wake-up-for-changed-assumed-pod", late).toContain("it fits a")
     expect(boundAfter(relabelled("cache"), 300_000)).toContain("it fits a")
     expect(boundAfter(relabelled("web", 90_000), 200_000)).toContain("it fits a")
   })
