@@ -46,8 +46,8 @@ const waitsForImages = (history: History, deadlines: Deadlines, images: Images) 
       return finalizers.length > 0 || mayAwaitPull(pod) ? deadlines.close(uid, "remove")
         : deadlines.open(pod, "remove", "is terminating without containers but is not removed")
     }
-    // Other properties cover the other reasons to wait.
-    if (!isPlain(pod)) return
+    // Other properties cover the other reasons to wait. A pod can get an ephemeral container after its deadline began.
+    if (!isPlain(pod)) return deadlines.close(uid, "run")
     if (hasRefusedContainer(pod.spec)) {
       refused.add(uid)
       return deadlines.close(uid, "run")
