@@ -77,11 +77,11 @@ it("the paths in the manual exist in a checkout", () => {
   expect(manual.flatMap((page) => missingPaths(read(page)))).toEqual([])
 })
 
-it("only the pages for contributors and the methods cite source that the package lacks", () => {
+it("only the pages for contributors cite source that the package lacks", () => {
   const unshipped = (page: string) => tokens(read(page), "codespan").map(({ text }) => text.replace(/\/$/, ""))
     .filter((path) => /^(model|impl|properties|traces)\/[\w/.-]+$/.test(path) && !isShipped(path))
   expect(manual.filter((page) => unshipped(page).length > 0))
-    .toEqual(["docs/architecture.md", "docs/contributing.md", "docs/reference/methods.md"])
+    .toEqual(["docs/architecture.md", "docs/contributing.md"])
 })
 
 const withExcerpts = ["README.md", "docs/own-design.md", "docs/writing-properties.md"]
