@@ -4,6 +4,7 @@ import type { Operation } from "#model/events/operations.ts"
 import type { ScriptObject } from "#model/events/steps.ts"
 import { applyLines, applyText, commandLines, readLines, requestLines } from "#harness/explain/commands.ts"
 import { userRequestsIn } from "#harness/explain/user-requests.ts"
+import { isSuppliedClass } from "#harness/objects/supplied-class.ts"
 import { stepText, timeText } from "#harness/run/script/narration.ts"
 
 /** The steps of a script, or else the operations and faults of a generated run. */
@@ -64,6 +65,25 @@ export const detailedLines = (
   if (event.type !== "step.began") return actionLines(line, lines)
   if (entity !== "0" || manifests === undefined) return commandLines(event.step, Number(entity))
   return manifests.length === 0 ? ["the cluster starts"] : applyLines(manifests)
+}
+
+export interface ToldTrace {
+  readonly header: { readonly broke?: object | undefined }
+  readonly lines: ReadonlyArray<Line>
+}
+
+const listedManifests_max = 10
+
+/** What a step of a stored trace does, as the report of its violation has told it. */
+export const reportedLines = (line: Line, { header, lines }: ToldTrace): ReadonlyArray<string> => {
+  const { event } = line
+  if (header.broke !== undefined && event.type === "step.began" && event.step.type === "advance") {
+    const untilEnd_ms = lines.at(-1)!.at_ms - line.at_ms
+    if (untilEnd_ms < event.step.by_ms) return [`wait ${timeText(untilEnd_ms)}`]
+  }
+  const objects: ReadonlyArray<ScriptObject> | undefined = Reflect.get(header, "input")?.script?.objects
+  const manifests = objects?.filter((object) => !isSuppliedClass(object))
+  return detailedLines(line, lines, manifests && manifests.length <= listedManifests_max ? manifests : undefined)
 }
 
 /** What a step does, on one line. */

@@ -4,11 +4,9 @@ import type { ScriptObject, Step, StepOf, Target } from "#model/events/steps.ts"
 import { isCustom, isDefinition, locate } from "#model/kinds/catalogue.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isActive } from "#model/objects/pod/phase.ts"
-import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
-import { driver } from "#model/objects/volume-constants.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { controlPlane, type RunInput } from "#harness/generate/run-input.ts"
-import { fieldOf } from "#harness/objects/demand.ts"
+import { isSuppliedClass } from "#harness/objects/supplied-class.ts"
 import { StandIns } from "#harness/secrets/stand-ins.ts"
 import { isSecretObject, mapChildren } from "#harness/secrets/values.ts"
 import { shellWord } from "#harness/shell-word.ts"
@@ -22,10 +20,6 @@ import { reachOf } from "#harness/counterexample/reproduction/reach.ts"
 export const controlPlaneContainer = '"${context#kind-}-control-plane"'
 
 const objectsOf = (step: Step): ReadonlyArray<ScriptObject> => (step.type === "apply" ? (step.objects ?? []) : [])
-
-/** A real cluster has a default class of its own. */
-const isSuppliedClass = (object: ScriptObject): boolean =>
-  object["provisioner"] === driver && Object(fieldOf(object, "metadata.annotations"))[defaultClassAnnotation] === "true"
 
 /** kubectl's name for the object's kind, with its group. */
 const typeOf = ({ apiVersion, kind }: ScriptObject): string =>

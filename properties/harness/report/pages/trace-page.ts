@@ -87,7 +87,7 @@ export const tracePage = (trace: ShownTrace, events_max = pageEvents_max): strin
       object: history.objectByUid.get(link.object?.uid ?? "") ?? -1 })),
     ...excerpt.to - excerpt.from < lines.length && { omission: omissionOf(excerpt, lines.length) },
     objects: history.objects, parts: history.parts, machines: [...history.machines], reportDelay_ms: reported_ms,
-    spans: [...spansIn(excerpt.lines, lines), ...deadlines],
+    spans: [...spansIn(excerpt.lines, trace), ...deadlines],
     charts: [...new Set(rows.map(({ chart }) => chart))].filter((name) => Object.hasOwn(charts, name))
       .map((name) => chartDrawing(name, charts[name]!))
   })

@@ -22,7 +22,7 @@ import { explainObject, explainTrace, type Explanation } from "#harness/explain.
 import { harmIn } from "#harness/explain/harm.ts"
 import { chainLines } from "#harness/explain/link.ts"
 import { defaultMoment, momentOf } from "#harness/explain/moment.ts"
-import { stepsIn, timedStepText } from "#harness/explain/steps.ts"
+import { reportedLines, stepsIn, timed, type ToldTrace } from "#harness/explain/steps.ts"
 import { stuckInSnapshot } from "#harness/explain/subjects.ts"
 import { stuckText } from "#harness/cli/commands/show/stuck.ts"
 
@@ -63,9 +63,9 @@ const allEventsOf = ({ lines, relevant }: Explanation): ReadonlyArray<Line> =>
 const steps_max = 12
 
 /** The chain, and the last steps up to the event `until` with the numbers that `replay --omit` takes. */
-const causesText = ({ chain }: Explanation, lines: ReadonlyArray<Line>, until: number): ReadonlyArray<string> => {
-  const steps = stepsIn(lines).filter(({ seq }) => seq <= until)
-    .map((line, index) => `${String(index + 1).padStart(2)}. ${timedStepText(line, lines)}`)
+const causesText = ({ chain }: Explanation, trace: ToldTrace, until: number): ReadonlyArray<string> => {
+  const steps = stepsIn(trace.lines).filter(({ seq }) => seq <= until)
+    .map((line, index) => `${String(index + 1).padStart(2)}. ${timed(line, reportedLines(line, trace))}`)
   return [
     ...chain.length === 0 ? [] : [row("Why", ...chainLines(chain)), ""],
     ...steps.length === 0 ? [] : [row("Steps", ...steps.slice(-steps_max)), ""]
@@ -179,7 +179,7 @@ export const show = async (flags: ShowFlags): Promise<number> => {
   console.log([
     ...object === undefined ? heading(trace, names)
       : [row("Moment", `${(moment.at_ms / 1000).toFixed(3)} s, after event ${moment.seq}`)],
-    ...causesText(explained, trace.lines, moment.seq),
+    ...causesText(explained, trace, moment.seq),
     ...!isDeadline ? [] : [`Event ${seq} (✗) started the deadline.` +
       (hasLater ? ` The later events show what ${actors.join(", ")} did since.` : ""), ""],
     ...isDeadline || mark === undefined || (at ?? harm ?? header.broke?.seq ?? trace.lines.length - 1) === seq ? []

@@ -2,7 +2,7 @@
 import { lasting } from "#model/events/faults.ts"
 import type { Line } from "#model/events.ts"
 import type { Step } from "#model/events/steps.ts"
-import { detailedLines, stepsIn } from "#harness/explain/steps.ts"
+import { reportedLines, stepsIn, type ToldTrace } from "#harness/explain/steps.ts"
 import { stepText } from "#harness/run/script/narration.ts"
 import type { Span } from "#traces/page-data/trace.ts"
 import { stepDetails } from "#traces/timeline.ts"
@@ -58,15 +58,15 @@ export const isSpanBoundary = (line: Line): boolean => boundaryOf(line) !== unde
 const describedSteps_max = 200
 
 /** By their events: the steps with the numbers and the words that the report has. */
-const reportedSteps = (trace: ReadonlyArray<Line>): ReadonlyMap<Line, Partial<Span>> => {
-  const steps = stepsIn(trace)
-  const textOf = (line: Line): string => detailedLines(line, trace).join("\n").replace(/^fault:? +/, "")
+const reportedSteps = (trace: ToldTrace): ReadonlyMap<Line, Partial<Span>> => {
+  const steps = stepsIn(trace.lines)
+  const textOf = (line: Line): string => reportedLines(line, trace).join("\n").replace(/^fault:? +/, "")
   return new Map(steps.map((line, index) =>
     [line, { number: index + 1, ...steps.length <= describedSteps_max && { text: textOf(line) } }]))
 }
 
 /** `lines` are the page's rows, out of `trace`. A span that is still open ends at the last of them. */
-export const spansIn = (lines: ReadonlyArray<Line>, trace: ReadonlyArray<Line>): ReadonlyArray<Span> => {
+export const spansIn = (lines: ReadonlyArray<Line>, trace: ToldTrace): ReadonlyArray<Span> => {
   const reported = reportedSteps(trace)
   const spans: Array<Span & { to: number }> = []
   const open = new Map<string, { to: number }>()
