@@ -6,6 +6,7 @@
  * containerd rolls it back.
  * Deviates: A container whose start fails stays created; containerd records an exit with code 128 and reason
  * StartError. Removing a running container is refused; containerd kills it first. A pull outlives its caller.
+ * Deviates: Removing a sandbox is refused while a container is being created in it; containerd lets both succeed.
  * Deviates: A start is atomic, so none takes effect after its call has timed out.
  * Source: containerd v2 internal/cri/server (sandbox_run.go, container_create.go, container_start.go).
  */
@@ -120,6 +121,9 @@ const removeSandbox = (context: Context, id: string) => Effect.gen(function*() {
     if (container.sandbox === id) yield* removeContainer(context, container.id)
   }
   if (!sandboxes.has(id)) return done
+  // A container whose creation has waited for the disk would outlast its sandbox. The kubelet repeats the call.
+  const remaining = [...containers.values(), ...context.creations.values()]
+  if (remaining.some(({ sandbox }) => sandbox === id)) return yield* refused
   yield* persist(context, { kind: "removed", id })
   context.state.removeSandbox(id)
   return done
