@@ -162,6 +162,19 @@ describe("a volume", () => {
     expect(deletedAfter({ deletionTimestamp: "2026-01-01T00:00:00Z" })).toBe("bound-while-terminating")
     expectNearMiss("bound-while-terminating", deletedAfter({})).toContain("data")
   })
+  it("may belong to another than its bound claim only if a user has taken it from that claim", () => {
+    const bound = objectOf("PersistentVolumeClaim", "data", { spec: { volumeName: "v" }, status: { phase: "Bound" } })
+    const ofClaim = (uid) => objectOf("PersistentVolume", "v", { spec: { claimRef: { name: uid, uid } } })
+    const takenFrom = (first, writer) =>
+      new Outcomes()
+        .put(0, "persistentvolumes", ofClaim(first), ofClaim("other"))
+        .writtenBy(writer)
+        .put(1, "persistentvolumeclaims", bound)
+        .check("storage.volume-bound-exclusively")
+    expect(takenFrom("data", "kubectl")).toBe("claim-ref-overwritten")
+    expectNearMiss("claim-ref-overwritten", takenFrom("data", "kube-controller-manager")).toContain("has the uid other")
+    expect(takenFrom("third", "kubectl")).toContain("has the uid other")
+  })
   it("may be attached without a VolumeAttachment only just after its driver has resumed", () => {
     const resumedAt = (at_ms) =>
       start()

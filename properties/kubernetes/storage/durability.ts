@@ -1,10 +1,11 @@
 /** storage/durability: data that was written for a claim stays available for as long as the claim exists. */
 import { isReleasedBy, isUsedBy } from "#model/controllers/volume-protection.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
+import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import { volumesOf } from "#model/objects/pod/references.ts"
 import { containersOf } from "#model/objects/pod/roles.ts"
 import type { History } from "#properties/framework/history.ts"
-import { always, satisfied, type Property } from "#properties/framework/property.ts"
+import { always, satisfied, type Property, type Unless } from "#properties/framework/property.ts"
 import { Attachments, volumeAt, isDirectory } from "#properties/kubernetes/storage/attachments.ts"
 import { isClaimed } from "#model/objects/volume-constants.ts"
 import { isByUser } from "#properties/framework/history/clients.ts"
@@ -110,6 +111,20 @@ const usedStays = always({
   }
 })
 
+/** Source: bind in pkg/controller/volume/persistentvolume/pv_controller.go, v1.36. */
+const claimRefOverwritten: Unless<PersistentVolumeClaim> = {
+  name: "claim-ref-overwritten",
+  reason: "A user has given the claim's volume to another claim. The binder writes the claim after the volume, and "
+    + "marks it as Lost only in a later sync.",
+  when: ({ metadata: { uid }, spec: { volumeName = "" } }, { history, now }) => {
+    const volume = now.persistentvolumes.named(volumeName)
+    const versions = volume === undefined ? [] : now.persistentvolumes.versions(volume.metadata.uid)
+    const lastOwn = versions.findLastIndex(({ object }) => object?.spec.claimRef?.uid === uid)
+    const taken = lastOwn < 0 ? undefined : versions[lastOwn + 1]
+    return taken !== undefined && history.views.commitAt("persistentvolumes", taken.revision)?.writer === "kubectl"
+  }
+}
+
 const onePair = always({
   id: "storage.volume-bound-exclusively", says: "a bound claim's volume is bound to no other claim",
   invariants: [61], each: "persistentvolumeclaims", needs: ["persistentvolumes"],
@@ -117,6 +132,7 @@ const onePair = always({
   while: ({ status }, { previous }) =>
     status.phase === "Bound"
     && (previous?.status.phase !== "Bound" || equal(previous.status.conditions, status.conditions)),
+  unless: [claimRefOverwritten],
   check: ({ metadata: { uid }, spec: { volumeName = "" } }, { now }) => {
     const holder = now.persistentvolumes.named(volumeName)?.spec.claimRef?.uid ?? uid
     return holder === uid || `is bound to volume ${volumeName}, whose claimRef has the uid ${holder}; expected ${uid}`
