@@ -256,7 +256,8 @@ const withMemory = (
     volumeattachments: volumeOf,
     ...served.includes("csidrivers") && { csidrivers: volumesOfDriver },
     nodes: (node, view, _change, before) => [
-      ...before === undefined ? attachedTo(node, view) : [],
+      // A new list shows a re-created Node as an update.
+      ...before?.metadata.uid !== node.metadata.uid ? attachedTo(node, view) : [],
       ...before === undefined || isManaged(before) !== isManaged(node) ? neededOn(node, view) : [],
       ...[...new Set([...volumesOn(node), ...before === undefined ? [] : volumesOn(before)])].flatMap((name) =>
         view.of("persistentvolumes").index("unique", uniqueNames)(name).map(({ metadata }) => metadata.name))
