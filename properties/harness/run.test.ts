@@ -172,6 +172,21 @@ describe("a campaign", () => {
     expect(limited.input.safety_ms).toBeLessThan(60_000)
     expect(run(limited.input, { properties: [] }).counts).toEqual(limited.result().counts)
   })
+  it.each([
+    ["begins after that limit", { at_ms: 70_000 }],
+    ["is in force at that limit", { at_ms: 100, duration_ms: 40_000 }]
+  ])("replays a run with too many events, and a fault that %s", (_, times) => {
+    const faults = [{ id: 1, type: "machine.powerLoss", machine: "worker-1", ...times }]
+    const given = { ...short(createsPods), faults, safety_ms: 600_000, core_ms: 60_000, healed_ms: 60_000 }
+    const [first, again] = [[], []]
+    const limited = new Run({ ...given, until_ms: 150_000 },
+      { properties: [], safetyEvents_max: 300, record: (line) => first.push(line) })
+    while (limited.step()) continue
+    run(limited.input, { properties: [], record: (line) => again.push(line) })
+    expect(limited.input.safety_ms).toBeLessThan(60_000)
+    expect(first.at(-1).at_ms).toBeGreaterThan(70_000)
+    expect(again).toEqual(first)
+  })
   it("is reproducible, counts its runs, and reports what it did not reach", async () => {
     const once = await campaignHere({ seed: 9, runs: 3, properties })
     const again = await campaignHere({ seed: 9, runs: 3, properties })

@@ -182,7 +182,8 @@ export class Run {
   #isWorkloadOver(): boolean {
     const { directed, player } = this.#workload
     const { checked, unchecked } = this.#checker
-    if (checked + unchecked.length > (this.#options.safetyEvents_max ?? Infinity)) {
+    const hasTooManyEvents = checked + unchecked.length > (this.#options.safetyEvents_max ?? Infinity)
+    if (hasTooManyEvents && this.#workload.mayEndAt(this.#now_ms)) {
       this.#cut_ms = this.#now_ms
       return true
     }

@@ -43,7 +43,7 @@ export interface Options {
   readonly listen?: (line: Line) => void
   /** Adds operations and faults during the run. `Run.input` then has them. */
   readonly director?: Director
-  /** Ends the safety phase once the run has this many events. `Run.input` then has that length. */
+  /** Ends the safety phase after this many events, once no fault is about to end. `Run.input` then has that length. */
   readonly safetyEvents_max?: number
   /** Notes in `Run.targets` which conditions of the rules the run sees. */
   readonly findsTargets?: boolean

@@ -42,6 +42,7 @@ export class Workload {
   readonly #world: Cluster["world"]
   readonly #input: RunInput
   readonly #triggers = new EventTriggers()
+  readonly #injected: Array<Fault> = []
   readonly #shells: Shells
   /** By user: starts an operation. */
   readonly #begin = new Map<number, (operation: Operation) => void>()
@@ -86,6 +87,14 @@ export class Workload {
   get outcomes(): Readonly<Record<string, number>> {
     const pending = this.#invoked - Object.values(this.#outcomes).reduce((a, b) => a + b, 0)
     return pending === 0 ? this.#outcomes : { ...this.#outcomes, pending }
+  }
+
+  /**
+   * True if an input whose safety phase ends at this time has had the same faults. It would make a fault permanent that
+   * has yet to end.
+   */
+  mayEndAt(now_ms: number): boolean {
+    return this.#injected.every((fault) => frozenAfter(fault, now_ms) === fault)
   }
 
   /** Receives each event as it is written. */
@@ -207,9 +216,12 @@ export class Workload {
   #inject(fault: Fault): void {
     const { safety_ms, topology } = this.#input
     if (fault.at_ms > safety_ms || !this.isActive) return
-    this.#world.inject(
-      frozenAfter(fault, safety_ms),
-      () => !endsMajority(fault, topology, (store) => this.membership.isOut(store))
-    )
+    const injected = frozenAfter(fault, safety_ms)
+    this.#world.inject(injected, () => {
+      // The limit of events may have ended the safety phase since the fault was scheduled.
+      if (!this.isActive || endsMajority(fault, topology, (store) => this.membership.isOut(store))) return false
+      this.#injected.push(injected)
+      return true
+    })
   }
 }
