@@ -173,5 +173,6 @@ export const isFreedByBinding = (pod: Pod, assumed: Pod, bound: Pod, namespaces:
     return matchesAffinity(pod, pod, namespaces)
   }
   const [was, is] = [requestsOf(assumed.spec), requestsOf(bound.spec)]
-  return Object.keys(requestsOf(pod.spec)).some((resource) => (is[resource] ?? 0) < (was[resource] ?? 0))
+  const hasShrunk = (resource: string): boolean => (is[resource] ?? 0) < (was[resource] ?? 0)
+  return Object.entries(requestsOf(pod.spec)).some(([resource, amount]) => amount > 0 && hasShrunk(resource))
 }
