@@ -5,25 +5,32 @@
 import { request_ms } from "#properties/framework/history/bounds.ts"
 import { always, type Property, satisfied } from "#properties/framework/property.ts"
 
-/** A kubelet may cancel a call and repeat it with another grace period, so only the last call counts. */
+/**
+ * A runtime sends no SIGKILL for a call that was cancelled. The simulated kubelet cancels a pod's calls when the pod's
+ * termination begins or is shortened. It repeats them only after the preStop hooks.
+ */
 const killsPromptly = always(
   "container-runtime.sigkill-sent-promptly",
   "without faults, a container has ended when the grace period of its last stop is over",
   [],
   ({ faultFree }) => {
-    const deadlines_ms = new Map<string, number>()
+    const stops = new Map<string, { readonly podUid: string; readonly deadline_ms: number }>()
     return ({ at_ms, entity, event }) => {
       if (!faultFree.isSinceStart) return undefined
-      for (const [id, deadline_ms] of deadlines_ms) {
-        if (at_ms <= deadline_ms + request_ms) continue
-        deadlines_ms.delete(id)
-        return `container ${id} still ran at ${at_ms} ms; expected SIGKILL at ${deadline_ms} ms`
+      for (const [id, { deadline_ms, podUid }] of stops) {
+        if (at_ms > deadline_ms + request_ms) {
+          stops.delete(id)
+          return `container ${id} still ran at ${at_ms} ms; expected SIGKILL at ${deadline_ms} ms`
+        }
+        if (event.type === "podWorker.terminating" && entity === podUid) stops.delete(id)
       }
-      if (event.type === "container.stopping") deadlines_ms.set(entity, at_ms + event.grace_ms)
-      return event.type === "container.exited" && deadlines_ms.delete(entity) ? satisfied : undefined
+      if (event.type === "container.stopping") {
+        stops.set(entity, { podUid: event.podUid, deadline_ms: at_ms + event.grace_ms })
+      }
+      return event.type === "container.exited" && stops.delete(entity) ? satisfied : undefined
     }
   },
-  ["container.stopping", "container.exited", "leases."],
+  ["container.stopping", "container.exited", "podWorker.terminating", "leases."],
   { renewals: "ticks" }
 )
 
