@@ -47,6 +47,7 @@ const heartbeatDelayed: Exemption = {
 }
 
 const isTainted = (node: Node): boolean => evictingKeys(node).length > 0
+const isCountedAsReady = (node: Node): boolean => readyOf(node) === "True" && isCounted(node)
 
 /** A pod that a live kubelet reports as ready after the Node became Unknown is not among them. */
 const podsToMark = ({ nodes, pods }: Stored, node: Node): ReadonlyArray<string> => {
@@ -182,11 +183,9 @@ class NodeObserver implements Observer<View, Write> {
     const tainting = this.#taintings.get(uid)
     if (process === undefined || tainting?.process !== process) return true
     // A pass takes its own writes into account at once, so it can combine versions that never existed together.
-    const wasAlwaysReady = ({ metadata }: Node): boolean => {
-      const since = now.nodes.since(metadata.uid, (other) => readyOf(other) === "True" && isCounted(other))
-      return since!.at_ms <= tainting.observed_ms
-    }
-    return !now.nodes.all().some((other) => readyOf(other) === "True" && isCounted(other) && wasAlwaysReady(other))
+    const wasAlwaysReady = ({ metadata }: Node): boolean =>
+      now.nodes.since(metadata.uid, isCountedAsReady)!.at_ms <= tainting.observed_ms
+    return !now.nodes.all().some((other) => isCountedAsReady(other) && wasAlwaysReady(other))
   }
 
   readonly subjectsAt = (line: Line): Iterable<string> => {
@@ -218,8 +217,10 @@ class NodeObserver implements Observer<View, Write> {
   }
 
   readonly viewOf = (store: Stored, subject: ApiObject): View => {
-    const { at_ms, epoch_ms, holders, limits, processes, requests } = this.#history
-    const { disruption, isDisrupted, recovered_ms } = this.#zones
+    const { at_ms, epoch_ms, holders, limits, now, processes, requests } = this.#history
+    const { disruption, recovered_ms } = this.#zones
+    // The zones have no past, and an earlier store may be from before the disruption.
+    const isDisrupted = this.#zones.isDisrupted && (store === now || !store.nodes.all().some(isCountedAsReady))
     const node = subject as Node
     // A recording without the controller manager's Lease may also lack those of the nodes.
     const hasLeases = requests.hasFaults || holders.knows(election)
