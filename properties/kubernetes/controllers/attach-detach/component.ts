@@ -146,6 +146,11 @@ export const attacher: Component<View, Write> = cachedComponent<View, Write>({
     nodes: allVolumes,
     [csiDrivers]: allVolumes
   },
+  relatedTo: ({ metadata }: PersistentVolume, { nodes, volumeattachments }) =>
+    volumeattachments
+      .all()
+      .filter((attachment) => volumeNameOf(attachment) === metadata.name)
+      .flatMap(({ spec }) => nodes.named(spec.nodeName) ?? []),
   matters: ({ object, previous, resource }) => {
     if (resource === "pods") return changesNeed(previous as Pod, object as Pod)
     return resource !== "nodes" || changesUse(previous as Node, object as Node)

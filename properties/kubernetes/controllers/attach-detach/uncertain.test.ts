@@ -34,3 +34,33 @@ it("a Node may list a volume that is not attached only if a user has written tha
   expect(listedBy("external/kubectl")).toBe("foreign-write")
   expect(listedBy("kube-controller-manager")).toContain("lists 1 volumes")
 })
+
+it.each(["volumes-attached-converges", "converges-promptly", "converges"])(
+  "a user's write releases a Node from %s only if it changes that Node's volumesAttached",
+  (claim) => {
+    const node = (name, status) =>
+      objectOf("Node", name, { status }, { annotations: { [managedByController]: "true" } })
+    const volumesAttached = [{ name: "kubernetes.io/csi/other^h", devicePath: "" }]
+    const claimRef = { namespace: "default", name: "data", uid: "data" }
+    const volume = objectOf("PersistentVolume", "data", { spec: { claimRef, csi, accessModes: ["ReadWriteOnce"] } })
+    const bound = objectOf("PersistentVolumeClaim", "data", {
+      spec: { volumeName: "data" },
+      status: { phase: "Bound" }
+    })
+    const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data" } }]
+    const unlistedAfter = (written) =>
+      new Outcomes()
+        .led()
+        .put(1, "nodes", node("one", {}), node("two", {}))
+        .put(1, "persistentvolumes", volume)
+        .put(1, "persistentvolumeclaims", bound)
+        .put(1, "pods", objectOf("Pod", "web", { spec: { nodeName: "one", volumes } }))
+        .put(1, "volumeattachments", objectOf("VolumeAttachment", "data", attachment))
+        .put(2, "nodes", written)
+        .writtenBy("external/kubectl")
+        .check(`attach-detach.${claim}`, 900_000)
+    expect(unlistedAfter(node("one", { volumesAttached }))).toBe("foreign-write")
+    expect(unlistedAfter(node("two", { volumesAttached }))).toContain("volumesAttached")
+    expect(unlistedAfter(node("one", { images: [{ names: ["web:1"] }] }))).toContain("volumesAttached")
+  }
+)
