@@ -8,7 +8,7 @@ import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { requestsOf } from "#model/objects/requests.ts"
 import { hasAffinity, mustSpread } from "#model/scheduler/binding-rules.ts"
-import { type Labelled, matchesSelector, selectsNode } from "#model/scheduler/fit.ts"
+import { isAllowedOn, type Labelled, matchesSelector, nodeOf, selectsNode } from "#model/scheduler/fit.ts"
 import {
   avoidEachOther,
   countsFor,
@@ -166,12 +166,15 @@ export const omittedWakeUps: ReadonlyArray<OmittedWakeUp> = [
  * assumed. The scheduler treats the bound version as a new pod, so no hint compares it with the assumed one.
  * Source: pkg/scheduler/eventhandlers.go updatePod, addAssignedPodToCache, v1.36.
  */
-export const isFreedByBinding = (pod: Pod, assumed: Pod, bound: Pod, namespaces: NamespaceTest): boolean => {
+export const isFreedByBinding = (pod: Pod, assumed: Pod, bound: Pod, cluster: Cluster): boolean => {
+  const { namespaces } = cluster
   if (avoidEachOther(pod, assumed, namespaces) && !avoidEachOther(pod, bound, namespaces)) return true
   if (mustSpread(pod) && countsFor(pod, assumed) && !countsFor(pod, bound)) return true
   if (hasAffinity(pod) && matchesAffinity(pod, assumed, namespaces) && !matchesAffinity(pod, bound, namespaces)) {
     return matchesAffinity(pod, pod, namespaces)
   }
+  const node = cluster.node(nodeOf(bound))
+  if (node !== undefined && !isAllowedOn(pod, node)) return false
   const [was, is] = [requestsOf(assumed.spec), requestsOf(bound.spec)]
   const hasShrunk = (resource: string): boolean => (is[resource] ?? 0) < (was[resource] ?? 0)
   return Object.entries(requestsOf(pod.spec)).some(([resource, amount]) => amount > 0 && hasShrunk(resource))

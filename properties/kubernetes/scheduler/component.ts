@@ -82,8 +82,8 @@ const waitsAfterBinding = (history: History, pod: Pod): ReadonlyArray<Postponeme
   const changed = history.part(ChangedWhileAssumed).since(history.now.pods.first(pod.metadata.uid)!.at_ms)
   const others = changed.filter(({ bound }) => bound.metadata.uid !== pod.metadata.uid)
   if (others.length === 0) return []
-  const { namespaces } = history.part(CommittedCluster).clusterOf(history.now)
-  const freeing = others.find(({ assumed, bound }) => isFreedByBinding(pod, assumed, bound, namespaces))
+  const cluster = history.part(CommittedCluster).clusterOf(history.now)
+  const freeing = others.find(({ assumed, bound }) => isFreedByBinding(pod, assumed, bound, cluster))
   return freeing ? [{ exemption: changedWhileAssumed, until_ms: flushedBy_ms(history, freeing.at_ms) }] : []
 }
 
