@@ -288,6 +288,17 @@ it("a pod waits for a preemption only until the victim has stopped", () => {
   expect([startsLate(3_000), startsLate(29_000)]).toEqual([false, true])
 })
 
+it("a pod that gets an ephemeral container before its pull has ended must still start", () => {
+  const ephemeralContainers = [{ name: "debugger", image: "web:1" }]
+  const debug = patch("pods", "p", { spec: { ephemeralContainers } }, { subresource: "ephemeralcontainers" })
+  const events = runOf({ p: withMain() }, 90_000, [], [session(5_100, debug)])
+  const debugged = events("object.updated", "pods").find(({ event }) => event.object.spec.ephemeralContainers)
+  expect(debugged.seq).toBeLessThan(events("image.pulled")[0].seq)
+  const startsLate = (delay_ms) =>
+    violates("kubelet.container-started-promptly", delayed(events.lines, events("container.created")[0], delay_ms))
+  expect([startsLate(3_000), startsLate(60_000)]).toEqual([false, true])
+})
+
 it("a static pod waits for no live read of the Node once every pod with a selector is admitted", () => {
   const p = withMain({}, { nodeSelector: { "kubernetes.io/hostname": "worker-1" } })
   const events = runOf({ p }, 200_000, [], [manifest(30_000, withMain())])
