@@ -31,7 +31,10 @@ const killsPromptly = always(
     }
   },
   ["container.stopping", "container.exited", "podWorker.terminating", "leases."],
-  { renewals: "ticks" }
+  {
+    renewals: "ticks",
+    trust: { taken: "that it terminates the pod, which cancels a stop: each further time needs a shorter grace period" }
+  }
 )
 
 /** A sandbox that is found stopped after a reboot may be reported before its containers. */
