@@ -75,21 +75,35 @@ const refusesBy =
       ? undefined
       : firstUncovered(state, resources, workload.metadata.namespace)
 
+interface WebhookRule {
+  readonly apiGroups?: ReadonlyArray<string>
+  readonly resources?: ReadonlyArray<string>
+}
+
 /** A configuration of webhooks, or the binding of an admission policy. */
 interface AdmissionRules {
   readonly kind?: string
-  readonly webhooks?: ReadonlyArray<{ readonly rules?: ReadonlyArray<{ readonly apiGroups?: ReadonlyArray<string> }> }>
+  readonly webhooks?: ReadonlyArray<{ readonly rules?: ReadonlyArray<WebhookRule> }>
 }
 
-/** The groups of the workloads, and of all that their controllers write. */
-const workloadGroups: ReadonlySet<string> = new Set(["*", "", "apps", "batch"])
+/** By group: the resources of the workloads, and of all that their controllers write. */
+const workloadResources: Readonly<Record<string, ReadonlyArray<string>>> = {
+  "": ["pods", "persistentvolumeclaims", "replicationcontrollers"],
+  apps: ["controllerrevisions", "daemonsets", "deployments", "replicasets", "statefulsets"],
+  batch: ["cronjobs", "jobs"]
+}
+
+/** A rule for any subresource counts as one for its resource. */
+const matchesWorkloads = ({ apiGroups = [], resources = [] }: WebhookRule): boolean => {
+  const named = resources.map((resource) => resource.split("/")[0]!)
+  return Object.entries(workloadResources)
+    .filter(([group]) => apiGroups.includes(group) || apiGroups.includes("*"))
+    .some(([, written]) => named.some((resource) => resource === "*" || written.includes(resource)))
+}
 
 /** A webhook gets only the requests that its rules match. Source: apiserver admission/plugin/webhook, v1.36. */
-const concernsWorkloads = ({ kind, webhooks = [] }: AdmissionRules): boolean => {
-  if (kind === "ValidatingAdmissionPolicyBinding") return true
-  const groups = webhooks.flatMap(({ rules = [] }) => rules).flatMap(({ apiGroups = [] }) => apiGroups)
-  return groups.some((group) => workloadGroups.has(group))
-}
+const concernsWorkloads = ({ kind, webhooks = [] }: AdmissionRules): boolean =>
+  kind === "ValidatingAdmissionPolicyBinding" || webhooks.some(({ rules = [] }) => rules.some(matchesWorkloads))
 
 const admissionBy = (mayRefuse: (rules: AdmissionRules) => boolean): Obstacle<Workload> => ({
   // A recording does not show the admission plugins, but only their refusals.

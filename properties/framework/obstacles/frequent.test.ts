@@ -126,14 +126,18 @@ describe("a ReplicaSet may lack its pod", () => {
     expectNearMiss("admission", labelled("other", "enforce", "restricted")).toContain(violation)
   })
   it("only if a webhook can get the requests of its controller", () => {
-    const withWebhookFor = (group) => {
-      const webhooks = [{ name: "policy", rules: [{ apiGroups: [group], operations: ["*"], resources: ["*"] }] }]
+    const withWebhookFor = (group, resource = "*") => {
+      const webhooks = [{ name: "policy", rules: [{ apiGroups: [group], operations: ["*"], resources: [resource] }] }]
       const configuration = objectOf("ValidatingWebhookConfiguration", "all", { webhooks }, { namespace: undefined })
       return beside("validatingwebhookconfigurations", configuration)
     }
     expect(withWebhookFor("")).toBe("admission")
     expect(withWebhookFor("*")).toBe("admission")
     expectNearMiss("admission", withWebhookFor("cert-manager.io")).toContain(violation)
+    expect(withWebhookFor("", "pods")).toBe("admission")
+    expect(withWebhookFor("apps", "replicasets/status")).toBe("admission")
+    expectNearMiss("admission", withWebhookFor("", "services")).toContain(violation)
+    expectNearMiss("admission", withWebhookFor("*", "ingresses")).toContain(violation)
   })
   it("only if an admission policy is bound", () => {
     const policy = objectOf("ValidatingAdmissionPolicy", "all", {}, { namespace: undefined })
