@@ -11,6 +11,7 @@ import { stable_ms } from "#properties/application/timing.ts"
 import { refOfText, refText } from "#properties/framework/object-ref.ts"
 import type { Violation } from "#properties/framework/property.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
+import { hasCondition } from "#properties/framework/property/object-queries.ts"
 import { isPortOf } from "#properties/application/requests/routes.ts"
 import { absentReference, type Cause, refusingObject } from "#properties/application/causes.ts"
 import { isRejectionReason } from "#model/kubelet/admission/reasons.ts"
@@ -78,10 +79,13 @@ const checkedPods = ({ state }: Now): ReadonlyArray<Pod> => state.all("pods").fi
 export const unscheduledPods = (now: Now): Findings =>
   checkedPods(now).map((pod) => pod.spec.nodeName === undefined ? podProblem(pod, now.state) : undefined)
 
-/** No controller replaces these pods. A node's pressure or shutdown is no mistake of the manifest. */
-const rejectedPods = ({ state }: Now): ReadonlyArray<Pod> => state.all("pods").filter(({ metadata, status }) =>
-  metadata.ownerReferences === undefined && status.containerStatuses === undefined
-  && isRejectionReason(status.reason ?? "") && status.reason !== "Evicted" && status.reason !== "NodeShutdown")
+/** A node's pressure or shutdown is no mistake of the manifest. */
+const isRejected = ({ status: { containerStatuses, reason = "" } }: Pod): boolean =>
+  containerStatuses === undefined && isRejectionReason(reason) && reason !== "Evicted" && reason !== "NodeShutdown"
+
+/** No controller replaces these pods. */
+const rejectedPods = ({ state }: Now): ReadonlyArray<Pod> =>
+  state.all("pods").filter((pod) => pod.metadata.ownerReferences === undefined && isRejected(pod))
 
 export const unreadyPods = (now: Now): Findings =>
   [...rejectedPods(now).map((pod) => podProblem(pod, now.state)), ...unreadyActivePods(now)]
@@ -105,12 +109,19 @@ const outdatedCount = (workload: Workload): number => {
   }
 }
 
+/** True until the scheduler has found no node for the pod, or its kubelet has admitted it. */
+const isUndecided = (pod: Pod): boolean =>
+  pod.status.containerStatuses === undefined && !hasCondition(pod, "PodScheduled", "False")
+
 /** Explains why the workload lacks ready or updated pods. */
 export const shortfall = (workload: Workload, state: ApplicationState, lead: string): Problem => {
   const pods = state.podsOf(workload).filter((pod) => !isOver(pod))
   const blocking = pods.find((pod) => isActive(pod) && !isReady(pod) && !state.isLost(pod.spec.nodeName))
   const failure = refusalOf(workload, state)
-  const pod = blocking ?? (failure === undefined ? pods.find((one) => !isActive(one) || !isReady(one)) : undefined)
+  const unready = blocking ?? (failure === undefined ? pods.find((one) => !isActive(one) || !isReady(one)) : undefined)
+  // A controller replaces a rejected pod at once, so its newest pod shows no cause yet.
+  const lacksCause = failure === undefined && (unready === undefined || isUndecided(unready))
+  const pod = (lacksCause ? state.podsOf(workload).findLast(isRejected) : undefined) ?? unready
   if (pod !== undefined) return podProblem(pod, state, `${lead}; `)
   return { subject: nameOf(workload), diagnose: () => diagnoseCreation(workload, state),
     message: failure === undefined ? lead : `${lead}; ${failure}`, ...refusingObject(failure, state) }

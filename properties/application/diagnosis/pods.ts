@@ -69,16 +69,21 @@ const rejectedField = (pod: Pod, reason: string): FieldIn | undefined => {
   return reason === "NodePorts" ? hostPortField : undefined
 }
 
-const sysctlRemedy: Remedy = {
-  says: "Remove the sysctl. If your kubelets allow it, list it under allowedUnsafeSysctls in --cluster."
+const rejectionRemedies: Readonly<Record<string, Remedy>> = {
+  SysctlForbidden: {
+    says: "Remove the sysctl. If your kubelets allow it, list it under allowedUnsafeSysctls in --cluster."
+  },
+  PodOSSelectorNodeLabelDoesNotMatch: {
+    says: "Remove the pod's label kubernetes.io/os, or select nodes with that label in its nodeSelector."
+  }
 }
 
 const ofRejection = (pod: Pod, state: ApplicationState): Diagnosis | undefined => {
   const { reason = "" } = pod.status
   const field = rejectedField(pod, reason)
   const says = `The kubelet of ${pod.spec.nodeName} has rejected it with the reason ${reason}.`
-  const remedy = reason === "SysctlForbidden" ? sysctlRemedy : undefined
-  return field && blame(sourceOf(pod, state), { kind: "rejected-by-kubelet", says }, field, remedy)
+  const remedy = rejectionRemedies[reason]
+  return (field ?? remedy) && blame(sourceOf(pod, state), { kind: "rejected-by-kubelet", says }, field, remedy)
 }
 
 const ofReferences = (pod: Pod, state: ApplicationState): Diagnosis | undefined => {
