@@ -2,7 +2,7 @@
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import { classProtection } from "#model/objects/volume-constants.ts"
 import { after, create, named, patch, released, remove } from "#harness/generate/sessions/steps.ts"
-import type { Situation, Suite } from "#properties/cases/case.ts"
+import { caseId, type Situation, type Suite } from "#properties/cases/case.ts"
 import { ofAbsentDriver, volumeWith } from "#properties/cases/components/storage/bindings.ts"
 import { claim, claims, common, volumes } from "#properties/cases/components/storage/objects.ts"
 import { counted, own, patchStatus, removeByForce } from "#properties/cases/objects.ts"
@@ -25,13 +25,19 @@ const modifyingTo = (target: string | null): SessionStep =>
   patchStatus(claims, "data", {
     modifyVolumeStatus: target === null ? null : { status: "Pending", targetVolumeAttributesClassName: target }
   })
+/** The binder clears the current class of a PVC that has no volume, and replaces it when it binds the PVC. */
+const withCurrentClass = [
+  volumeWith({}),
+  after(2_000, claim(caseId, { volumeName: own("volume") })),
+  after(5_000, patchStatus(claims, "data", { currentVolumeAttributesClassName: name }))
+]
 
 const users: ReadonlyArray<Situation> = [
   ...checking(
     ["vac.protect/claim"],
     Object.entries({
       requested: [claimOfClass],
-      current: [claim(""), patchStatus(claims, "data", { currentVolumeAttributesClassName: name })],
+      current: withCurrentClass,
       target: [claim(""), modifyingTo(name)]
     }).map(([role, steps]) => ({
       name: `The ${role} class of a PVC is deleted`,
