@@ -201,7 +201,7 @@ const messageViews = (
   views: ReadonlyArray<View>,
   reason: string
 ): ReadonlyArray<View> | Exemption => {
-  if (reason === "Evicted") return views
+  if (!reason.startsWith("OutOf")) return views
   const { pod } = views[0]!
   if (views[0]!.others.some(({ metadata }) => wasResized(history, metadata.uid))) return usageUnknown
   const others = heldBeside(history, kubelet, pod.metadata.uid).map(({ uid }) => history.now.pods.get(uid))

@@ -299,6 +299,22 @@ it("a pod that gets an ephemeral container before its pull has ended must still 
   expect([startsLate(3_000), startsLate(60_000)]).toEqual([false, true])
 })
 
+it("a pod may be rejected for the host port of a pod whose worker has yet to start, but not for a free port", () => {
+  const onPort = (hostPort) => withMain({ ports: [{ containerPort: 8080, hostPort }] }, { nodeName: "worker-1" })
+  const second = { at_ms: 20_000, type: "pod.create", name: "second", spec: onPort(29_007) }
+  const first = { ...second, name: "first" }
+  const events = runOf({}, 21_000, [], [first, second])
+  const [started] = events("podWorker.started")
+  const unstarted = events.lines.filter(
+    ({ actor, entity, event }) => actor === "etcd" || (entity !== started.entity && event.podUid !== started.entity)
+  )
+  const onOtherPort = unstarted.map((line) =>
+    line.entity === started.entity ? replaced(line, "29007", "29008") : line
+  )
+  expect(events("podWorker.rejected")).toHaveLength(1)
+  expect([unstarted, onOtherPort].map((lines) => violates("kubelet.rejection-justified", lines))).toEqual([false, true])
+})
+
 it("a static pod waits for no live read of the Node once every pod with a selector is admitted", () => {
   const p = withMain({}, { nodeSelector: { "kubernetes.io/hostname": "worker-1" } })
   const events = runOf({ p }, 200_000, [], [manifest(30_000, withMain())])
