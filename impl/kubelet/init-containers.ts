@@ -44,9 +44,14 @@ export const isCutOff = (pod: Pod, { containers }: PodView, sandbox: SandboxStat
 export const initialisationOf = (
   pod: Pod, view: PodView, sandbox: SandboxStatus | undefined, restarts: ShouldRestart, hasStarted: HasStarted
 ): Initialisation => {
-  if (isCutOff(pod, view, sandbox)) return { start: [], isDone: false, done: 0, hasFailed: true }
   const inits = initsOf(pod.spec)
   const latest = inits.map(({ name }) => runsOf(view, name)[0])
+  // An init container that is not to restart fails the pod before it can get another sandbox (getPhase).
+  const failsPod = (run: ContainerState | undefined, i: number): boolean =>
+    run !== undefined && progressOf(pod, inits[i]!, run, restarts, hasStarted) === "failed"
+  if (isCutOff(pod, view, sandbox) || (sandbox === undefined && latest.some(failsPod))) {
+    return { start: [], isDone: false, done: 0, hasFailed: true }
+  }
   const isInSandbox = (run: ContainerState | undefined): run is ContainerState =>
     run !== undefined && run.sandbox === sandbox?.id
   /** Restarts the earlier sidecars that are not running. Later containers do not wait for these restarts. */
