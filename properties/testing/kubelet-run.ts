@@ -2,9 +2,11 @@
 import { expect } from "vitest"
 import type { Line } from "#model/events.ts"
 import { exemptedOf } from "#harness/checks/cases.ts"
+import { Monitors } from "#harness/checks/monitors.ts"
 import { judging } from "#harness/options/checks.ts"
 import { decodeRunInput } from "#harness/generate/run-input.ts"
 import { Run } from "#harness/run.ts"
+import { properties } from "#properties/kubernetes/all.ts"
 
 interface KubeletRun {
   (type: string, resource?: string): ReadonlyArray<Line>
@@ -65,3 +67,12 @@ export const podOf = (image: string, more: object = {}, args: ReadonlyArray<stri
   containers: [{ name: "main", image, args }],
   ...more
 })
+
+export const violates = (id: string, lines: ReadonlyArray<Line>): boolean => {
+  const monitors = new Monitors(properties.filter((property) => property.id === id))
+  return lines.some((line) => monitors.onEvent([line]).some((broken) => broken.id === id))
+}
+
+/** Replaces a text everywhere in the JSON of some events. */
+export const replaced = <T>(lines: T, from: string, to: string): T =>
+  JSON.parse(JSON.stringify(lines).replaceAll(from, to))

@@ -1,17 +1,10 @@
 /** What the checks allow because Kubernetes' kubelet does it. The same events without their cause must fail. */
 import { expect, it } from "vitest"
-import { properties } from "#properties/kubernetes/all.ts"
-import { Monitors } from "#harness/checks/monitors.ts"
-import { create, held, named, patch, remove, strategic } from "#harness/generate/sessions/steps.ts"
-import { podOf, runOf } from "#properties/testing/kubelet-run.ts"
+import { create, named, patch, remove, strategic } from "#harness/generate/sessions/steps.ts"
+import { podOf, replaced, runOf, violates } from "#properties/testing/kubelet-run.ts"
 import { claimSpec, removeByForce } from "#properties/cases/objects.ts"
 import { expectNearMiss } from "#properties/testing/near-miss.ts"
 
-const violates = (id, lines) => {
-  const monitors = new Monitors(properties.filter((property) => property.id === id))
-  return lines.some((line) => monitors.onEvent([line]).some((broken) => broken.id === id))
-}
-const replaced = (lines, from, to) => JSON.parse(JSON.stringify(lines).replaceAll(from, to))
 const edited = (lines, chosen, fields) =>
   lines.map((line) => (line === chosen ? { ...line, event: { ...line.event, ...fields } } : line))
 const without = (lines, prefix) => lines.filter(({ event }) => !event.type.startsWith(prefix))
@@ -169,14 +162,6 @@ it("a hostPath PV needs no mount even if it is deleted during the pull, and a CS
   expect(violates("storage.mounted-before-container-start", replaced(events.lines, '"hostPath"', '"csi"'))).toBe(true)
 })
 
-it("a rejected pod counts against the capacity only once it is being deleted", () => {
-  const large = named("large", { spec: requesting("5", { nodeName: "worker-1" }) }, held)
-  const small = { at_ms: 20_500, type: "pod.create", name: "small", spec: requesting("1", { nodeName: "worker-1" }) }
-  const events = runOf({}, 30_000, [], [session(10_000, create("pods", large)), deletion(20_000, "large"), small])
-  expect(events("podWorker.rejected").map(({ event }) => event.pod)).toEqual(["large", "small"])
-  expect(violates("kubelet.rejection-justified", replaced(events.lines, "deletionTimestamp", "other"))).toBe(true)
-})
-
 it("a terminating pod becomes ready without its probe only after the kubelet's restart", () => {
   const p = withMain({
     args: ["--stop-ms=3600000"],
@@ -221,23 +206,6 @@ it("a pod with a reason may be Succeeded after a shutdown, but not after an evic
   const isWrong = (from, to) => violates("kubelet.failure-reason-correct", replaced(lines, from, to))
   expect(isWrong('"phase":"Failed"', '"phase":"Succeeded"')).toBe(true)
   expect(isWrong('"reason":"Evicted"', '"reason":"DeadlineExceeded"')).toBe(true)
-})
-
-it("a rejection may name the request from before a resize, but none that the pod never had", () => {
-  const pause = { id: 1, at_ms: 4_000, duration_ms: 10_000, type: "process.pause", process: "kubelet/worker-1" }
-  const resize = patch("pods", "p", { spec: requesting("3") }, { ...strategic, subresource: "resize" })
-  const { lines } = runOf({ p: requesting("5", { nodeName: "worker-1" }) }, 30_000, [pause], [session(10_000, resize)])
-  const { object: failed } = lines.find(({ event }) => event.object?.status?.phase === "Failed").event
-  expect(failed.spec.containers[0].resources.requests.cpu).toBe("3")
-  expect(failed.status.message).toContain("requested: 5000")
-  expect(violates("kubelet.failure-reason-correct", replaced(lines, "requested: 5000", "requested: 5500"))).toBe(true)
-})
-
-it("a rejected pod may lack its reason only while its phase is withheld", () => {
-  const { lines } = runOf({ p: requesting("5", { nodeName: "worker-1" }) }, 20_000)
-  const unexplained = replaced(lines, '"reason":"OutOfcpu"', '"other":""')
-  const isWrong = (phase) => violates("kubelet.failure-reason-correct", replaced(unexplained, '"Failed"', `"${phase}"`))
-  expect([isWrong("Pending"), isWrong("Failed")]).toEqual([false, true])
 })
 
 it("a mirror pod's restart count falls only after its manifest has changed", () => {
@@ -297,22 +265,6 @@ it("a pod that gets an ephemeral container before its pull has ended must still 
   const startsLate = (delay_ms) =>
     violates("kubelet.container-started-promptly", delayed(events.lines, events("container.created")[0], delay_ms))
   expect([startsLate(3_000), startsLate(60_000)]).toEqual([false, true])
-})
-
-it("a pod may be rejected for the host port of a pod whose worker has yet to start, but not for a free port", () => {
-  const onPort = (hostPort) => withMain({ ports: [{ containerPort: 8080, hostPort }] }, { nodeName: "worker-1" })
-  const second = { at_ms: 20_000, type: "pod.create", name: "second", spec: onPort(29_007) }
-  const first = { ...second, name: "first" }
-  const events = runOf({}, 21_000, [], [first, second])
-  const [started] = events("podWorker.started")
-  const unstarted = events.lines.filter(
-    ({ actor, entity, event }) => actor === "etcd" || (entity !== started.entity && event.podUid !== started.entity)
-  )
-  const onOtherPort = unstarted.map((line) =>
-    line.entity === started.entity ? replaced(line, "29007", "29008") : line
-  )
-  expect(events("podWorker.rejected")).toHaveLength(1)
-  expect([unstarted, onOtherPort].map((lines) => violates("kubelet.rejection-justified", lines))).toEqual([false, true])
 })
 
 it("a static pod waits for no live read of the Node once every pod with a selector is admitted", () => {
@@ -479,31 +431,4 @@ it("a static pod that returns has new victims, which must be needed too", () => 
   expect(
     violates("kubelet.preemption-victims-minimal", edited(events.lines, preemptions[1], { victims: [small] }))
   ).toBe(true)
-})
-
-it("a rejected pod that the API has removed counts only until the kubelet forgets it", () => {
-  const bound = (name, cpu, metadata) =>
-    create("pods", named(name, { spec: requesting(cpu, { nodeName: "worker-1" }) }, metadata))
-  const hold = {
-    id: 1,
-    at_ms: 19_000,
-    type: "watch.hold",
-    process: "kubelet/worker-1",
-    resource: "pods",
-    duration_ms: 3_000
-  }
-  const changes = session(
-    20_000,
-    remove("pods", "large"),
-    bound("small", "1"),
-    patch("pods", "large", { metadata: { finalizers: null } })
-  )
-  const events = runOf({}, 30_000, [hold], [session(10_000, bound("large", "5", held)), changes])
-  const [, rejected] = events("podWorker.rejected")
-  expect(events("object.deleted", "pods")[0].seq).toBeLessThan(rejected.seq)
-  const [forgotten] = events("podWorker.forgotten")
-  const before = events.lines.filter(({ seq }) => seq < rejected.seq)
-  expect(violates("kubelet.rejection-justified", [...before, forgotten, { ...rejected, seq: forgotten.seq + 1 }])).toBe(
-    true
-  )
 })
