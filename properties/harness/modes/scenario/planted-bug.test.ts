@@ -27,7 +27,10 @@ it.each([
   ["--bug X-1", "there is no such planted bug"],
   ["--bug API-11 --on-kubernetes", "--bug cannot be combined with --on-kubernetes"]
 ])("refuses %s", async (flags, message) => {
-  enterFileTree({ "s.yaml": "steps: [{ advance: 1s }]" })
+  enterFileTree({
+    "map.yaml": "{ apiVersion: v1, kind: ConfigMap, metadata: { name: a } }",
+    "s.yaml": "manifests: [map.yaml]"
+  })
   const ended = await inProcess("run", "s.yaml", ...flags.split(" "))
   expect(ended).toMatchObject({ status: 64, stderr: expect.stringContaining(message) })
 })
