@@ -1,7 +1,7 @@
 /**
  * Stops a pod's containers (SyncTerminatingPod) and removes what remains of it. Spec: model/kubelet/pod-worker.ts.
- * Deviates: A shorter grace period cancels the stop calls in flight and starts them again, preStop hooks included. In
- * Kubernetes a stop call keeps the grace period that it began with (kubernetes#113606).
+ * Deviates: A pod's termination, or a shorter grace period, cancels the stop calls in flight and starts them again,
+ * preStop hooks included. In Kubernetes a stop call keeps the grace period that it began with (kubernetes#113606).
  * Deviates: Dead containers are removed in their pod's sync, without a collection every minute. An evicted or deleted
  * pod keeps its last containers until it leaves the API or the disk is under pressure, and its sandbox until it leaves
  * the API; Kubernetes removes both in the next collection.
