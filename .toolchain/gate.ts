@@ -5,7 +5,7 @@
  * Usage: node .toolchain/gate.ts --elapsed SECONDS | --plan
  *
  * The gate plans for 21 minutes on two cores with empty caches, and prints the files that it leaves out.
- * 1. It always runs the regressions, the planted bugs and the stored formats.
+ * 1. It always runs the regressions, the planted bugs, the stored formats and a sample of each law.
  * 2. The tests of the change get three quarters of the remaining time: first the changed tests and those of changed
  *    files, then the tests of the changed folders. test-subjects.ts declares these.
  * 3. Other tests fill the rest. The commit's hash selects them. Those that need long Go builds take their turn at one

@@ -100,7 +100,11 @@ const inDirectory = async (directory: string, args: ReadonlyArray<string>): Prom
   }
 }
 
-const inNewProcess = async (cwd: string, args: ReadonlyArray<string>, interruptAfter?: string): Promise<Ended> => {
+export const inNewProcess = async (
+  cwd: string,
+  args: ReadonlyArray<string>,
+  interruptAfter?: string
+): Promise<Ended> => {
   const child = spawn(process.execPath, args, { cwd, env: { ...process.env, FORCE_COLOR: "0" } })
   const printed = { stdout: "", stderr: "" }
   for (const stream of ["stdout", "stderr"] as const) {
