@@ -19,6 +19,7 @@ import type { Resource } from "#model/kinds.ts"
 import { definitions, isCustom } from "#model/kinds/catalogue.ts"
 import { establishingPoll_ms } from "#model/limits/api-server.ts"
 import { asDefinition, type Definition, isEstablished } from "#model/objects/custom-resource-definition.ts"
+import { deprecationOf } from "#model/objects/warnings.ts"
 import { cachedNamed } from "#impl/api-server/admission/cached.ts"
 import type { CustomFields } from "#impl/api-server/selectors.ts"
 
@@ -89,8 +90,9 @@ export class Catalogue {
     return this.#definitions.get(resource)
   }
 
-  /** Those of the version in the URL. */
+  /** The warnings of a deprecated kind. For a custom one, they are those of the version in the URL. */
   warningsFor({ apiVersion, resource }: Request): ReadonlyArray<string> {
+    if (!isCustom(resource)) return deprecationOf(resource, this.#release)
     if (apiVersion === undefined || !this.#definitions.has(resource)) return []
     return this.of(resource, { apiVersion }).kind.warnings ?? []
   }

@@ -121,12 +121,13 @@ export class Session implements Client {
   }
 
   #route(incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {
-    const opened = this.#context.catalogue.open(incoming.request, incoming.deadline_ms)
-    if (opened === undefined) return this.#respond(incoming)
-    return Effect.flatMap(opened, () => {
-      incoming.warnings?.push(...this.#context.catalogue.warningsFor(incoming.request))
+    const { catalogue } = this.#context
+    const respond = (): Effect.Effect<ServerFrame | undefined, ApiFailed> => {
+      incoming.warnings?.push(...catalogue.warningsFor(incoming.request))
       return this.#respond(incoming)
-    })
+    }
+    const opened = catalogue.open(incoming.request, incoming.deadline_ms)
+    return opened === undefined ? respond() : Effect.flatMap(opened, respond)
   }
 
   #respond(incoming: Incoming): Effect.Effect<ServerFrame | undefined, ApiFailed> {

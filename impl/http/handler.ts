@@ -11,6 +11,7 @@ import type { Backend } from "#impl/http/backend.ts"
 import { decodeBody, mediaTypeOf, readBody } from "#impl/http/bodies.ts"
 import type { Call, Reply } from "#impl/http/call.ts"
 import { cloudCallAt } from "#impl/http/cloud-calls.ts"
+import { deprecationOf } from "#model/objects/warnings.ts"
 import { componentStatusAt } from "#impl/http/component-statuses.ts"
 import { converted, hasConversionWebhook } from "#impl/http/conversion.ts"
 import { customMetrics, discoveryAt } from "#impl/http/discovery.ts"
@@ -86,8 +87,9 @@ class Exchange {
     const document = discoveryAt(path, listed, isAggregated, release) ?? openApiAt(path, resources, release)
     if (document !== undefined && method !== "GET") throw new Refusal(methodNotAllowed)
     if (document !== undefined) return this.#send(200, document, isAggregated ? aggregated : mediaType)
-    const computed = componentStatusAt(call, as === "Table") ?? metricsAt(call) ?? cloudCallAt(call)
-      ?? unservedAt(call, resources)
+    const statuses = componentStatusAt(call, as === "Table")
+    if (statuses !== undefined) this.#warn(deprecationOf("componentstatuses", release))
+    const computed = statuses ?? metricsAt(call) ?? cloudCallAt(call) ?? unservedAt(call, resources)
     return computed === undefined ? this.#forward(call, as) : this.#reply(await computed)
   }
 

@@ -108,7 +108,7 @@ export type ServerFrame =
       /** The messages that Kubernetes sends in the Warning header. */
       readonly warnings?: ReadonlyArray<string> }
   | { readonly type: "list"; readonly id: number; readonly resourceVersion: string
-      readonly items: ReadonlyArray<ApiObject> }
+      readonly items: ReadonlyArray<ApiObject>; readonly warnings?: ReadonlyArray<string> }
   | { readonly type: "status"; readonly id: number; readonly status: Status; readonly warnings?: ReadonlyArray<string> }
   /** A watch was accepted; events follow. */
   | { readonly type: "watching"; readonly id: number }

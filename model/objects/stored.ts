@@ -1,16 +1,20 @@
 /**
  * The defaults and validation of the built-in kinds that are only stored, by kind.
- * Deviates: Events, RBAC and webhook configurations have only the most common validation rules. Of the stored kinds
- * that this file does not list, and of Endpoints, the API server checks only field types and metadata.
+ * Deviates: Events, RBAC and webhook configurations have only the most common validation rules.
  */
 import { type Causes, invalidValue } from "#model/objects/causes.ts"
-import type { Endpoints } from "#model/objects/endpoints.ts"
 import type { Schemas } from "#model/objects/metadata.ts"
 import type { PodTemplate } from "#model/objects/pod.ts"
 import { defaultTemplate, validateTemplate } from "#model/objects/pod/template.ts"
+import { defaultApiService, validateApiService } from "#model/objects/stored/api-service.ts"
+import { defaultEndpoints, validateEndpoints } from "#model/objects/stored/endpoints.ts"
+import { defaultFlowSchema, validateFlowSchema } from "#model/objects/stored/flow-schema.ts"
 import { defaultIngressClass, validateIngress, validateIngressClass } from "#model/objects/stored/ingress.ts"
 import { defaultNetworkPolicy, validateNetworkPolicy } from "#model/objects/stored/network-policy.ts"
+import { defaultPriorityLevel, validatePriorityLevel } from "#model/objects/stored/priority-level.ts"
 import { defaultBinding, validateBinding, validateRole } from "#model/objects/stored/rbac.ts"
+import { validateRuntimeClass } from "#model/objects/stored/runtime-class.ts"
+import { validateSigningRequest, withStoredSpec } from "#model/objects/stored/signing-request.ts"
 import {
   defaultCsiDriver, validateAttributesClass, validateCsiDriver, validateStorageCapacity
 } from "#model/objects/stored/storage.ts"
@@ -18,6 +22,8 @@ import { defaultWebhooks, validateWebhooks } from "#model/objects/stored/webhook
 
 export interface Rules<O> {
   readonly defaulted?: (object: O) => unknown
+  /** What an update of the main resource stores, if that is not the given object. */
+  readonly updated?: (object: O, existing: O) => unknown
   /** `existing` is the object that an update replaces. */
   readonly validate: (object: O, existing?: O) => Causes
 }
@@ -28,20 +34,6 @@ const podTemplate: Rules<{ readonly template: PodTemplate }> = {
 }
 const binding = { defaulted: defaultBinding, validate: validateBinding }
 const webhooks = { defaulted: defaultWebhooks, validate: validateWebhooks }
-
-type Subset = NonNullable<Endpoints["subsets"]>[number]
-
-const withProtocols = (subset: Subset): Subset => {
-  if (subset.ports === undefined) return subset
-  return { ...subset, ports: subset.ports.map((port) => ({ ...port, protocol: port.protocol || "TCP" })) }
-}
-
-/**
- * The defaults of an Endpoints object.
- * Source: kubernetes apis/core/v1/defaults.go SetDefaults_Endpoints, v1.36.
- */
-const defaultEndpoints = (given: Endpoints): Endpoints =>
-  given.subsets === undefined ? given : { ...given, subsets: given.subsets.map(withProtocols) }
 
 /**
  * Validates that an Event is in the namespace of its object.
@@ -56,7 +48,12 @@ const validateEvent = ({ eventTime, involvedObject, metadata }: Schemas["io.k8s.
 }
 
 export const storedRules: Readonly<Record<string, Rules<never>>> = {
-  Endpoints: { defaulted: defaultEndpoints, validate: () => [] },
+  Endpoints: { defaulted: defaultEndpoints, validate: validateEndpoints },
+  APIService: { defaulted: defaultApiService, validate: validateApiService },
+  CertificateSigningRequest: { updated: withStoredSpec, validate: validateSigningRequest },
+  FlowSchema: { defaulted: defaultFlowSchema, validate: validateFlowSchema },
+  PriorityLevelConfiguration: { defaulted: defaultPriorityLevel, validate: validatePriorityLevel },
+  RuntimeClass: { validate: validateRuntimeClass },
   Event: { validate: validateEvent },
   CSIDriver: { defaulted: defaultCsiDriver, validate: validateCsiDriver },
   CSIStorageCapacity: { validate: validateStorageCapacity },

@@ -1,9 +1,10 @@
 /**
  * The warnings with which the API server accepts an object of a built-in kind.
  * Source: WarningsOnCreate and WarningsOnUpdate of the strategies in kubernetes pkg/registry, v1.36.
- * Deviates: Of the built-in kinds, only pods, workloads, Services, Ingresses, volumes, claims and StorageClasses get
- * warnings about their fields. A CIDR in a non-standard form gets none.
+ * Deviates: A CIDR or an endpoint address in a non-standard form gets no warning. Nor does an invalid key pair in a
+ * Secret, a ResourceQuota with a request above its limit, a Node, a ResourceSlice, a CSI object or an admission rule.
  */
+import { isAtLeast } from "#model/kinds/releases.ts"
 import { type CronJob } from "#model/objects/cron-job.ts"
 import { eachItem, ifPresent } from "#model/objects/field-rules.ts"
 import type { GivenMeta } from "#model/objects/metadata.ts"
@@ -23,6 +24,7 @@ import {
   claimSpecWarnings,
   deprecatedNodeLabels,
   keyWarnings,
+  nodeLabelWarnings,
   nodeTermWarnings,
   sourceWarnings,
   warnIf,
@@ -139,6 +141,23 @@ const storageClassWarnings: Rule<StorageClass> = ({ allowedTopologies }) =>
     )
   )
 
+const mountableSecrets = "kubernetes.io/enforce-mountable-secrets"
+const enforcesSecrets = (account: Written | undefined): boolean =>
+  account?.metadata.annotations?.[mountableSecrets] !== undefined
+
+const accountWarnings: Rule<Written> = (account, existing) =>
+  warnIf(
+    enforcesSecrets(account) && !enforcesSecrets(existing),
+    `metadata.annotations[${mountableSecrets}]: deprecated in v1.32+; ` +
+      "prefer separate namespaces to isolate access to mounted secrets"
+  )
+
+const runtimeClassWarnings: Rule<{ readonly scheduling?: { readonly nodeSelector?: object } }> = ({ scheduling }) =>
+  Object.keys(scheduling?.nodeSelector ?? {}).flatMap((key) => nodeLabelWarnings(key, "scheduling.nodeSelector"))
+
+const sliceWarnings: Rule<{ readonly addressType: string }> = ({ addressType }, existing) =>
+  warnIf(!existing && addressType === "FQDN", "spec.addressType: FQDN endpoints are deprecated")
+
 const rules: Readonly<Record<string, Rule<never>>> = {
   pods: (pod: PodTemplate, existing) =>
     existing ? [] : [...nameWarnings(pod.metadata, "the Pod's hostname"), ...podWarnings(pod, "")],
@@ -160,9 +179,27 @@ const rules: Readonly<Record<string, Rule<never>>> = {
     ...claimSpecWarnings(spec, "spec")
   ],
   persistentvolumes: volumeWarnings,
-  storageclasses: storageClassWarnings
+  storageclasses: storageClassWarnings,
+  serviceaccounts: accountWarnings,
+  runtimeclasses: runtimeClassWarnings,
+  endpointslices: sliceWarnings
 }
 
 /** `object` must be valid. `existing` is the object that an update replaces. */
 export const warningsAbout = (resource: string, object: Written, existing?: Written): Warnings =>
   ownValue(rules, resource)?.(object as never, existing) ?? []
+
+/** Source: APILifecycleDeprecated in k8s.io/api core/v1/lifecycle.go, v0.36. */
+const deprecatedKinds: ReadonlyMap<string, { readonly since: string; readonly warning: string }> = new Map([
+  ["componentstatuses", { since: "1.19", warning: "v1 ComponentStatus is deprecated in v1.19+" }],
+  [
+    "endpoints",
+    { since: "1.33", warning: "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice" }
+  ]
+])
+
+/** The warnings of every response about a built-in resource, whatever the verb. */
+export const deprecationOf = (resource: string, release?: string): Warnings => {
+  const deprecated = deprecatedKinds.get(resource)
+  return deprecated !== undefined && isAtLeast(release, deprecated.since) ? [deprecated.warning] : []
+}

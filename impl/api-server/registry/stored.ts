@@ -29,7 +29,7 @@ export const withoutStatus = (object: ApiObject): ApiObject => {
 export const storedStrategy = (
   kind: Kind, rules = admissionRules[kind.kind] ?? storedRules[kind.kind]
 ): Strategy<ApiObject> => {
-  const { defaulted = (object) => object, validate = () => [] } = (rules ?? {}) as Partial<Rules<ApiObject>>
+  const { defaulted = (object) => object, updated, validate = () => [] } = (rules ?? {}) as Partial<Rules<ApiObject>>
   const validateUpdate = (object: ApiObject, existing: ApiObject): Causes =>
     [...validateMetaUpdate(object.metadata, existing.metadata),
       ...revalidatedKinds.includes(kind.kind) ? validateMeta(object.metadata, kind.namespaced, dnsSubdomain) : [],
@@ -41,6 +41,7 @@ export const storedStrategy = (
     validateUpdate: isEvent ? validate : validateUpdate,
     defaulted: (object) => defaulted(object) as ApiObject,
     prepareForCreate: (object) => hasStatus ? { ...object, status: {} } as ApiObject : object,
+    ...updated && { prepareForUpdate: (object, existing) => updated(object, existing) as ApiObject },
     validate: (object) => [
       ...validateMeta(object.metadata, kind.namespaced, hasFreeNames(kind) ? pathSegment : dnsSubdomain,
         hasCoreFinalizers(kind)),
