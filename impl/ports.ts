@@ -166,9 +166,9 @@ export class Machine extends Context.Service<Machine, {
   /** Resource pressure unrelated to pods: "soft" crosses the kubelet's soft eviction thresholds, "hard" all of them. */
   readonly pressure: () => Readonly<Record<"memory" | "disk" | "pid", "hard" | "soft" | undefined>>
   /** The memory usage of each pod's containers in bytes, as their cgroups report it. */
-  readonly memoryByPod: () => ReadonlyMap<string, number>
+  readonly memoryByPod: (container?: string) => ReadonlyMap<string, number>
   /** Registers the source of `memoryByPod`, which stays in effect while the machine is up. */
-  readonly accounts: (memoryByPod: () => ReadonlyMap<string, number>) => void
+  readonly accounts: (memoryByPod: (container?: string) => ReadonlyMap<string, number>) => void
   /** The latency currently added to each container runtime response; normally 0 (fault runtime.slow). */
   readonly runtimeLatency_ms: () => number
   /**

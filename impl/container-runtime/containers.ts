@@ -150,11 +150,12 @@ export class Containers {
     this.#victims = []
     return victims
   }
-  /** The memory usage of each pod, in bytes. */
-  readonly memoryByPod = (): ReadonlyMap<string, number> => {
+  /** The memory usage of each pod, in bytes. With a name, only the containers of that name count. */
+  readonly memoryByPod = (container?: string): ReadonlyMap<string, number> => {
     const bytesByPod = new Map<string, number>()
     for (const one of this.#memoryUsers) {
-      const { of: { pod: { uid } }, program, started_ms } = one
+      const { of: { name, pod: { uid } }, program, started_ms } = one
+      if (container !== undefined && name !== container) continue
       const usage_bytes = this.settle(one) === undefined ? memoryOf(program, this.#now() - started_ms) : 0
       bytesByPod.set(uid, (bytesByPod.get(uid) ?? 0) + usage_bytes)
     }

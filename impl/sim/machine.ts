@@ -65,7 +65,7 @@ export class SimMachine {
   readonly #world: Surroundings
   readonly #memory = new Map<string, { readonly value: unknown; readonly kill: (value: never) => void }>()
   readonly #pressures = new Map<Resource, Pressure>()
-  #memoryByPod = noMemoryUsage
+  #memoryByPod: (container?: string) => ReadonlyMap<string, number> = noMemoryUsage
   /** The handlers to call when the containers are killed, by process. */
   readonly #containerHandlers = new Map<string, ReadonlyArray<() => void>>()
   #allStopped: (() => void) | undefined
@@ -156,6 +156,11 @@ export class SimMachine {
     this.hardware.components.clockRateChanged(rate)
   }
 
+  /** What the program of a pod's container uses now, or 0 if it does not run here. */
+  memory_bytes(uid: string, container: string): number {
+    return this.#memoryByPod(container).get(uid) ?? 0
+  }
+
   /** The Machine port for one incarnation of a process. */
   port(process: string, scheduler: ProcessScheduler): Machine["Service"] {
     return {
@@ -173,7 +178,7 @@ export class SimMachine {
       pressure: () => ({
         memory: this.#pressures.get("memory"), disk: this.#pressures.get("disk"), pid: this.#pressures.get("pid")
       }),
-      memoryByPod: () => this.#memoryByPod(),
+      memoryByPod: (container) => this.#memoryByPod(container),
       accounts: (memoryByPod) => {
         this.#memoryByPod = memoryByPod
       },

@@ -1,7 +1,8 @@
 /**
  * The source of metrics. A workload's ready pods share its load equally, each in its first container and up to that
- * container's limit. Other containers are idle. A pod has a sample once it has run for one window, and while its
- * machine is up. The load also has a total for each Pods, Object and External metric of the workload's autoscaler. That
+ * container's limit. Every container also uses its program's memory. A pod has a sample once it has run for one window,
+ * and while its machine is up.
+ * The load also has a total for each Pods, Object and External metric of the workload's autoscaler. That
  * is almost 0 by default, and the ready pods share the total of a Pods metric.
  * Deviates: The name of a Pods, Object or External metric and the autoscaler's target determine its value. Its selector
  * and its described object do not.
@@ -40,6 +41,8 @@ interface Surroundings {
   readonly epoch_ms: number
   readonly now_ms: () => number
   readonly isUp: (machine: string) => boolean
+  /** What the program of a container uses now. */
+  readonly memory_bytes: (machine: string, uid: string, container: string) => number
   readonly wrote: (reader: string, event: EventOf<"metrics">) => void
 }
 
@@ -190,8 +193,9 @@ export class SimMetrics implements Metrics {
       if (pod === undefined || now_ms - since_ms < metricsWindow_ms || !this.#isUp(pod)) return []
       const containers = lastingOf(pod.spec).map((container) => {
         const [cpu_m = 0, memory_bytes = 0] = (container === pod.spec.containers[0] ? demands.get(uid) : []) ?? []
+        const own_bytes = this.#on.memory_bytes(pod.spec.nodeName!, uid, container.name)
         return { name: container.name, cpu_m: usage(pod, container, "cpu", idleCpu_m, cpu_m),
-          memory_bytes: usage(pod, container, "memory", idleMemory_bytes, memory_bytes) }
+          memory_bytes: usage(pod, container, "memory", idleMemory_bytes, own_bytes + memory_bytes) }
       })
       return [{ uid, wall_ms: this.#on.epoch_ms + now_ms, containers }]
     })

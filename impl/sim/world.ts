@@ -149,6 +149,7 @@ export class World {
     const metrics = this.metrics = new SimMetrics({
       epoch_ms: this.#epoch_ms,
       now_ms: () => this.now_ms, isUp: (machine) => this.machines.get(machine)?.isOnline === true,
+      memory_bytes: (machine, uid, container) => this.machines.get(machine)!.memory_bytes(uid, container),
       wrote: (reader, event) => this.wrote("run.metrics", reader, event, "served")
     })
     this.onCommit((change) => metrics.committed(change))
