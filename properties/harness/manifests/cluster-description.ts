@@ -7,6 +7,7 @@ import { capacityFor, type Demand, demandsOf, fieldOf, labelSetsFor, podSpecOf, 
 import { assumedNodeWarnings, isDevice } from "#harness/manifests/cluster-description/assumed-nodes.ts"
 import { deviceClassesFor, machineDevices } from "#harness/manifests/cluster-description/devices.ts"
 import { exclusiveWorkloads } from "#harness/manifests/cluster-description/node-count.ts"
+import { labelsWithRegion } from "#harness/manifests/cluster-description/region.ts"
 import { ClusterDescription, NodeGroup } from "#harness/manifests/cluster-description/schema.ts"
 import { storageClassesFor, topologyDemandsOf, volumeHostsOf } from "#harness/manifests/cluster-description/storage.ts"
 import { BadInput, nameOf } from "#harness/files/bad-input.ts"
@@ -35,6 +36,7 @@ const groupOfNode = ({ file, line, object }: Manifest): NodeGroup => {
   const kubelet = fieldOf(object, "status.nodeInfo.kubeletVersion")
   return decodeAt(NodeGroup, { file, lineAt: () => line, value: {
     name, count: 1, zones: [labels?.[zoneLabel] ?? "zone-a"], labels: without(labels, (key) => key === zoneLabel),
+    region: "",
     resources: without(allocatable, (_, value) => value === "0"), ...releaseOf(kubelet) !== undefined && { kubelet },
     taints: taints.map((taint) => without(taint, (key) => key === "timeAdded"))
   } })
@@ -121,7 +123,8 @@ const placeNodes = (
   const largestZone = Math.max(...[...Map.groupBy(placed, ({ zone }) => zone).values()].map(({ length }) => length))
   const enough = capacityFor(demands, Math.max(1, placed.length - largestZone - 1))
   return placed.map(({ group, ...node }) => {
-    const { cpu = enough["cpu"], labels, memory = enough["memory"], pods, resources, taints } = group
+    const { cpu = enough["cpu"], memory = enough["memory"], pods, resources, taints } = group
+    const labels = labelsWithRegion(group)
     const isSized = group.cpu !== undefined || group.memory !== undefined || resources !== undefined
     const defaults = without(enough, (name) => (areListed && isDevice(name)) || (isSized && name === "pods"))
     const given = { ...defaults, cpu, memory, ...pods !== undefined && { pods }, ...resources }

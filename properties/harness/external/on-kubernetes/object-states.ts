@@ -42,7 +42,7 @@ const leftOutFields: ReadonlySet<string> = new Set([
 ])
 /** These follow from a choice or from the time, so only their presence counts. */
 const chosenFields =
-  /(nodeName|[nN]odePort|containerID|imageID|restartCount|\bhash|selected-node|endpoints\.zone|kubernetes\.io\/zone)$/
+  /(nodeName|[nN]odePort|containerID|imageID|restartCount|\bhash|selected-node|endpoints\.zone|\.io\/(zone|region))$/
 const patterns: ReadonlyArray<readonly [RegExp, string]> = [
   [/\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z/g, "<time>"],
   [/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "<uid>"],

@@ -1,5 +1,6 @@
 /** Describes the cluster of a run, so that a scenario or a session can have the same one. */
 import type { Topology } from "#harness/generate/run-input.ts"
+import { hasRegion } from "#harness/manifests/cluster-description/region.ts"
 
 /** Deviates: The nodes do not autoscale, and have no devices. */
 export const descriptionOf = ({ etcds, kubernetes, programs = [], workers }: Topology): object => ({
@@ -9,6 +10,7 @@ export const descriptionOf = ({ etcds, kubernetes, programs = [], workers }: Top
     name,
     count: 1,
     zones: [zone],
+    ...(!hasRegion(labels) && { region: "" }),
     resources: capacity,
     ...(labels && { labels }),
     ...(taints && { taints })

@@ -48,6 +48,8 @@ export const NodeGroup = Schema.Struct({
   name: Schema.optionalKey(Name),
   count: Schema.optionalKey(count(1, 5_000)),
   zones: Schema.optionalKey(Zones),
+  /** The value of the region labels. The empty string gives the nodes none. */
+  region: Schema.optionalKey(LabelValue),
   cpu: Schema.optionalKey(Quantity),
   memory: Schema.optionalKey(Quantity),
   pods: Schema.optionalKey(count(0, 250)),
