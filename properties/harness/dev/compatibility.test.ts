@@ -27,7 +27,8 @@ const releases = [
   { version: "0.7.0", commit: "b57f95ce" },
   { version: "0.8.0", commit: "979c6b29" },
   { version: "0.9.0", commit: "957e1766" },
-  { version: "0.10.0", commit: "cab877b9" }
+  { version: "0.10.0", commit: "cab877b9" },
+  { version: "0.11.0", commit: "22656d77" }
 ]
 
 const releaseFile = (commit, file) => packageFile(`traces/fixtures/releases/${commit}/${file}`)
@@ -73,7 +74,7 @@ describe("files of release 0.1.0", () => {
   })
 })
 
-const isRecent = ({ version }) => ["0.8.0", "0.9.0", "0.10.0"].includes(version)
+const isRecent = ({ version }) => ["0.8.0", "0.9.0", "0.10.0", "0.11.0"].includes(version)
 
 describe.each(releases.filter((one) => !isRecent(one)))("files of release $version", ({ commit }) => {
   const given = (file) => releaseFile(commit, file)
