@@ -1,5 +1,5 @@
 /** Gives a built-in mover a user's condition in place of its own. */
-import { type Mover, moverOf, type Steps } from "#model/composition/mover.ts"
+import { type Mover, moverOf, type Observed, type Steps } from "#model/composition/mover.ts"
 import { type Condition, type DescribedGuard, guardOf } from "#model/described.ts"
 import { bindingRules } from "#model/scheduler/binding-rules.ts"
 import { knownFrom } from "#model/scheduler/cycle.ts"
@@ -56,14 +56,31 @@ const withOwnFilters = (steps: Steps<View, Binding>): Steps<View, Binding> => {
   })
 }
 
+const omitsWriteOf =
+  <Seen, Write extends AnyWrite>(steps: Steps<Seen, Write>, original: Steps<Seen, Write>) =>
+  (objects: Observed, subject: never): boolean => {
+    const view = steps.view(objects, subject)
+    if (view === undefined) return false
+    const due = Array.from(steps.specification.due(view), ({ write }) => write)
+    const allows = ({ specification }: Steps<Seen, Write>, write: Write): boolean =>
+      unmetBy(specification.chart, view, write).length === 0
+    return [...steps.candidates(view, [])].some(
+      (write) => !due.includes(write.type) && allows(steps, write) && !allows(original, write)
+    )
+  }
+
 /** Only `moverOf` gives a mover conditions, and it keeps the fields of its argument. */
 export const withReplaced = (mover: Mover, name: string, condition: Condition<never, never>): Mover => {
   const { conditions, original = mover } = mover.replaced ?? {}
+  const changed = replacedIn(mover as Mover & Steps<View, Binding>, name, condition)
+  const changesBindings = mover.process === "scheduler" && (name in bindingRules || name === "hasHighestScore")
+  // The scheduler owes a binding to every pod without a node.
+  const omitsWrite =
+    mover.process === "scheduler" ? () => false : omitsWriteOf(changed, original as Mover & Steps<View, Binding>)
   const steps = {
-    ...replacedIn(mover as Mover & Steps<View, Binding>, name, condition),
-    replaced: { original, conditions: { ...conditions, [name]: condition.requires } },
+    ...changed,
+    replaced: { original, conditions: { ...conditions, [name]: condition.requires }, omitsWrite },
     isWaiting: () => true
   }
-  const changesBindings = mover.process === "scheduler" && (name in bindingRules || name === "hasHighestScore")
   return moverOf(changesBindings ? withOwnFilters(steps) : steps)
 }

@@ -132,8 +132,12 @@ export const modelReport = (searched: ReadonlyArray<Searched>, file: string | un
   const doubts = searched.flatMap(doubtsOf)
   const isUndecided = unknown > 0 && findings.length === 0 && doubts.length === 0
   const ofBuiltIn = searched.some(({ bounds, cluster }) => bounds && !cluster) ? abstractions : []
-  const ofIneffective = searched.flatMap(({ ineffective = [], scope }) =>
-    ineffective.map((name) => `the replaced condition ${name} changes no step in the scope ${scope}`)
+  const ofReplaced = searched.flatMap(({ ineffective = [], scope, unexplored = [] }) =>
+    [...new Set([...unexplored, ...ineffective])].map((name) =>
+      unexplored.includes(name)
+        ? `the replaced condition ${name} allows a write in the scope ${scope} that the search does not try`
+        : `the replaced condition ${name} changes no step in the scope ${scope}`
+    )
   )
   const ofIdle = searched.flatMap(({ activity, complete, scope }) =>
     activity !== undefined && complete ? idleReasons(scope, activity, "in any state") : []
@@ -145,9 +149,9 @@ export const modelReport = (searched: ReadonlyArray<Searched>, file: string | un
     claims: searched.flatMap(claimsOf),
     findings,
     undecided: [
+      ...ofReplaced,
       ...(isUndecided ? [`the search could not decide ${plural(unknown, "property", "properties")}`] : []),
       ...doubts,
-      ...ofIneffective,
       ...ofIdle
     ],
     facts: [

@@ -51,19 +51,25 @@ export const replacedLines = ({ movers }: RuleScope): ReadonlyArray<string> =>
     Object.entries(replaced?.conditions ?? {}).map(([key, text]) => `replaced: ${key} of ${name} requires that ${text}`)
   )
 
-/** Adds the mover's replaced conditions to `effective` once its steps differ from those of the original. */
-const compared = (mover: Mover, effective: Set<string>): Mover => {
+/**
+ * Adds the mover's replaced conditions to `effective` once its steps differ from those of the original, and to
+ * `unexplored` once they allow a write that is no step.
+ */
+const compared = (mover: Mover, effective: Set<string>, unexplored: Set<string>): Mover => {
   const { replaced } = mover
   if (replaced === undefined) return mover
   const names = Object.keys(replaced.conditions)
   return {
     ...mover,
-    without: (condition) => compared(mover.without!(condition), effective),
+    without: (condition) => compared(mover.without!(condition), effective, unexplored),
     syncs: (objects, subject) => {
       const syncs = [...mover.syncs(objects, subject)]
       const isOpen = names.some((name) => !effective.has(name))
       if (isOpen && !equal(syncs, [...replaced.original.syncs(objects, subject)])) {
         for (const name of names) effective.add(name)
+      }
+      if (!unexplored.has(names[0]!) && replaced.omitsWrite(objects, subject)) {
+        for (const name of names) unexplored.add(name)
       }
       return syncs
     }
@@ -71,8 +77,10 @@ const compared = (mover: Mover, effective: Set<string>): Mover => {
 }
 
 export interface RuleReport extends Report {
-  /** The replaced conditions that changed no step of a complete search, which therefore says nothing about them. */
+  /** The replaced conditions that changed no step of the search, which therefore says nothing about them. */
   readonly ineffective?: ReadonlyArray<string>
+  /** The replaced conditions that allowed a write which the search did not take. */
+  readonly unexplored?: ReadonlyArray<string>
   readonly activity?: Activity
   /** For a user's design. */
   readonly cluster?: ClusterNotes | undefined
@@ -83,13 +91,20 @@ export interface RuleReport extends Report {
 /** A user's design is searched beside the whole cluster. A built-in scope has just its own movers. */
 export function* searchRuleScope(given: RuleScope, options: RuleSearchOptions, isDesign = false): Sliced<RuleReport> {
   const effective = new Set<string>()
-  const movers = given.movers.map((mover) => compared(mover, effective))
+  const unexplored = new Set<string>()
+  const movers = given.movers.map((mover) => compared(mover, effective, unexplored))
   const cluster = isDesign ? new WholeCluster({ ...given, movers }) : undefined
   const { result, scope } =
     cluster === undefined
       ? { scope: given, result: yield* searchRules({ ...given, movers }, options) }
       : yield* cluster.search(options)
-  const { end, states, steps, transitions, verdicts } = result
+  const { end, states, steps, transitions } = result
+  const replaced = new Set(movers.flatMap((mover) => Object.keys(mover.replaced?.conditions ?? {})))
+  const ineffective = [...replaced].filter((name) => !effective.has(name))
+  // A write that the search has left out may be the way out of a state in which the cluster seems stuck.
+  const isDoubtful = ({ property, violation }: RuleVerdict): boolean =>
+    violation !== undefined && claimKindOf(property) === "leadsTo" && ineffective.length + unexplored.size > 0
+  const verdicts = result.verdicts.map((one) => (isDoubtful(one) ? { ...one, violation: undefined, premises: 0 } : one))
   const complete = end === "complete"
   const described = verdicts.map(({ premises, property, violation }): Verdict => {
     const { id, says } = property
@@ -112,7 +127,9 @@ export function* searchRuleScope(given: RuleScope, options: RuleSearchOptions, i
     cluster: cluster && notesOf(cluster, scope, steps.movers),
     found: verdicts.filter(({ violation }) => violation !== undefined)
   }
-  const replaced = new Set(movers.flatMap((mover) => Object.keys(mover.replaced?.conditions ?? {})))
-  const ineffective = [...replaced].filter((name) => !effective.has(name))
-  return complete && ineffective.length > 0 ? { ...report, ineffective } : report
+  return {
+    ...report,
+    ...(ineffective.length > 0 && (complete || result.verdicts.some(isDoubtful)) && { ineffective }),
+    ...(unexplored.size > 0 && { unexplored: [...unexplored] })
+  }
 }
