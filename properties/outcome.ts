@@ -1,8 +1,9 @@
 /**
  * Each case of a suite has the outcome that it states. These properties read no rule of the specification, so a gap in
- * the rules cannot make a case pass. Only a known defect exempts a claim.
+ * the rules cannot make a case pass. Only a known defect whose cause the run shows exempts a claim.
  */
 import { replaceable } from "#model/events/replaceable.ts"
+import type { ApiObject } from "#model/kinds.ts"
 import {
   type Always,
   always,
@@ -12,6 +13,11 @@ import {
   type Traits,
   type Violation
 } from "#properties/framework/property.ts"
+import type { History } from "#properties/framework/history.ts"
+import { resourcesIn } from "#properties/framework/history/store.ts"
+import { refOf } from "#properties/framework/object-ref.ts"
+import { endOfCase } from "#properties/framework/property/known-defect.ts"
+import { knownDefects } from "#properties/known-defects.ts"
 import { OutcomeClaims, type UnmetClaim } from "#properties/outcome/claims.ts"
 
 const violationOf = ({ differing, expected, found, id }: UnmetClaim, uid?: string): Violation => ({
@@ -21,8 +27,27 @@ const violationOf = ({ differing, expected, found, id }: UnmetClaim, uid?: strin
   objects: [{ kind: "Namespace", name: id, ...(uid !== undefined && { uid }) }]
 })
 
+/**
+ * Returns the defect that the claim names, if the history shows its cause for an object of the case or of the cluster.
+ * A defect without a `cause` only delays work, which the component's rules check, or has the case itself as its cause.
+ */
+const shownDefect = ({ id, knownDefect }: UnmetClaim, history: History): string | undefined => {
+  const defect = knownDefects.find(({ name }) => name === knownDefect)
+  if (defect?.cause === undefined) return defect?.name
+  const { cause } = defect
+  const objects = resourcesIn(history.now)
+    .flatMap((resource) => history.now[resource].all() as ReadonlyArray<ApiObject>)
+    .filter(({ metadata: { name, namespace = id } }) => namespace.startsWith(id) || name.startsWith(id))
+  return objects.some((object) => cause({ id: endOfCase, objects: [refOf(object)] }, history)) ? defect.name : undefined
+}
+
+const claimsIn = (history: History): OutcomeClaims => {
+  for (const part of knownDefects.flatMap(({ uses = [] }) => uses)) history.part(part)
+  return new OutcomeClaims()
+}
+
 const endStateMonitor: Eventually["make"] = (history, _giveUp, countExemption) => {
-  const claims = new OutcomeClaims()
+  const claims = claimsIn(history)
   return {
     line: (line) => claims.onEvent(line),
     holds: () => {
@@ -34,24 +59,26 @@ const endStateMonitor: Eventually["make"] = (history, _giveUp, countExemption) =
         const namespace = latest?.object
         // The namespace is not listed once a known defect has exempted its case.
         if (namespace !== undefined && !namespaces.all().includes(namespace)) continue
-        if (claim.knownDefect === undefined) return violationOf(claim, namespace?.metadata.uid)
-        countExemption?.({ name: claim.knownDefect }, [{ kind: "Namespace", name: claim.id }])
+        const name = shownDefect(claim, history)
+        if (name === undefined) return violationOf(claim, namespace?.metadata.uid)
+        countExemption?.({ name }, [{ kind: "Namespace", name: claim.id }])
       }
       return claims.cases - new Set(unmet.map(({ id }) => id)).size
     }
   }
 }
 
-const timelineMonitor: Always["make"] = (_history, _giveUp, countExemption) => {
-  const claims = new OutcomeClaims()
+const timelineMonitor: Always["make"] = (history, _giveUp, countExemption) => {
+  const claims = claimsIn(history)
   return (line) => {
     claims.onEvent(line)
     // A monitor reports one violation for each event, so the others wait for the next events.
     while (claims.violated.length > 0) {
       const claim = claims.violated.shift()!
       if (claims.aborted.has(claim.id)) continue
-      if (claim.knownDefect === undefined) return violationOf(claim)
-      countExemption?.({ name: claim.knownDefect }, [{ kind: "Namespace", name: claim.id }])
+      const name = shownDefect(claim, history)
+      if (name === undefined) return violationOf(claim)
+      countExemption?.({ name }, [{ kind: "Namespace", name: claim.id }])
     }
     const { event } = line
     if (event.type !== "operation.invoked" || event.operation.type !== "api.session") return undefined
@@ -63,7 +90,7 @@ const traits: Traits = { alsoAbout: replaceable }
 
 export const outcomeProperties: ReadonlyArray<Property> = [
   eventually(
-    "case.end-state-reached",
+    endOfCase,
     "each case of the suite ends in the state that it names",
     [],
     endStateMonitor,

@@ -8,7 +8,7 @@ import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import { claimsOf, uniqueNameOf } from "#model/objects/volume-constants.ts"
 import type { History } from "#properties/framework/history.ts"
 import { viewLag_ms } from "#properties/framework/history/bounds.ts"
-import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
+import { endOfCase, type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 
 /** True if the Node lost the volume while a fault delayed the controller. */
 const wasRemovedUnobserved = ({ able, now }: History, node: Node, volumeName: string | undefined): boolean => {
@@ -40,7 +40,8 @@ const volumesOf = (finding: Finding, history: History): ReadonlyArray<Persistent
 const cause = (finding: Finding, history: History): boolean => {
   const { now, views } = history
   if (!views.isExternal("persistentvolume-attach-detach-controller")) return false
-  if (finding.id === "attach-detach.volumes-attached-converges") {
+  const isOfNode = finding.id === endOfCase && finding.objects[0]?.kind === "Node"
+  if (isOfNode || finding.id === "attach-detach.volumes-attached-converges") {
     const node = objectOf(finding, history, "nodes")
     return node !== undefined && isMissedNamesake(history, node)
   }

@@ -5,12 +5,16 @@
  */
 import { committed, type History } from "#properties/framework/history.ts"
 import { Kubelets } from "#properties/kubernetes/kubelet/kubelets.ts"
-import type { Finding, KnownDefect } from "#properties/framework/property/known-defect.ts"
+import { endOfCase, type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 
 const phaseProperties = ["pod.phase-monotonic", "kubelet.pod-status-follows-containers"]
 
 /** A pod with containers that the kubelet ends as finished, without having admitted it, is one that it has rejected. */
-const cause = ({ id, line }: Finding, history: History): boolean => {
+const cause = (finding: Finding, history: History): boolean => {
+  const { id, line } = finding
+  // A pod that restarts its containers has succeeded only if the kubelet has ended it.
+  const pod = id === endOfCase ? objectOf(finding, history, "pods") : undefined
+  if (pod !== undefined) return pod.spec.restartPolicy === "Always" && pod.status.phase === "Succeeded"
   if (line === undefined) return false
   const isRejected = (actor: string, uid: string): boolean => {
     const worker = history.part(Kubelets).worker(actor, uid)

@@ -7,7 +7,7 @@ import { endpointsOf, serviceKeyOf } from "#model/controllers/endpoint-slice/end
 import { keyOf } from "#model/kinds.ts"
 import type { Service } from "#model/objects/service.ts"
 import type { History } from "#properties/framework/history.ts"
-import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
+import { endOfCase, type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 
 /** ASSUMED: a watch event can overtake the response to a write by this much. */
 const overtaking_ms = 10
@@ -45,8 +45,6 @@ const hasUntrackedDeletion = (history: History, service: Service): boolean => {
     ? written.at_ms < leads_ms
     : endpointsOf(versions!.at(-2)!.object!).length === 0
 }
-
-const endOfCase = "case.end-state-reached"
 
 const cause = (finding: Finding, history: History): boolean => {
   // The race can occur in any case in which the garbage collector deletes a new slice.

@@ -4,7 +4,7 @@
 import { readyOf, requiredKeys } from "#model/controllers/node-lifecycle/taints.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { History } from "#properties/framework/history.ts"
-import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
+import { endOfCase, type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 
 const requiresSame = (a: Node, b: Node): boolean =>
   requiredKeys(a).join() === requiredKeys(b).join() && (readyOf(a) === "none") === (readyOf(b) === "none")
@@ -13,7 +13,8 @@ const cause = (finding: Finding, history: History): boolean => {
   const { at_ms, holders, now, views } = history
   const node = objectOf(finding, history, "nodes")
   // The changes of NoExecute taints, which name no field, are retried.
-  if (node === undefined || finding.field !== "spec.taints" || !views.isExternal("node-lifecycle")) return false
+  const isOfNoSchedule = finding.field === "spec.taints" || finding.id === endOfCase
+  if (node === undefined || !isOfNoSchedule || !views.isExternal("node-lifecycle")) return false
   const leads_ms = holders.of("kube-controller-manager", at_ms)?.since_ms ?? -Infinity
   const first_ms = Math.max(now.nodes.since(node.metadata.uid, requiresSame)?.at_ms ?? at_ms, leads_ms)
   const changes_ms = now.nodes.versions(node.metadata.uid).map((version) => version.at_ms)

@@ -13,7 +13,7 @@ import { type DaemonSet, runsOn } from "#properties/kubernetes/controllers/daemo
 import type { History } from "#properties/framework/history.ts"
 import { sync_ms } from "#properties/framework/history/bounds.ts"
 import { viewsSinceLastSync } from "#properties/known-defects/causes/last-sync.ts"
-import { type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
+import { endOfCase, type Finding, type KnownDefect, objectOf } from "#properties/framework/property/known-defect.ts"
 
 /** The controller creates a pod only for a node that it has observed. Returns when that name first had a Node. */
 const nodeRevisionShownBy = ({ now }: History, pod: Pod): number => {
@@ -49,7 +49,8 @@ const cause = (finding: Finding, history: History): boolean => {
   if (set === undefined) return false
   const owned = history.now.pods.by("owner", set.metadata.uid)
   const current = history.now.nodes.all()
-  const missing = dueWith(history, set, current).filter((work) => isAboutStatus(work) === (finding.field === "status"))
+  const isOfStatus = finding.field === "status" || finding.id === endOfCase
+  const missing = dueWith(history, set, current).filter((work) => isAboutStatus(work) === isOfStatus)
   const differs = (before: Node, after: Node): boolean => !equal(runsOn(set, before), runsOn(set, after))
   const explains = (observed: ReadonlyArray<Node>): boolean => {
     const isObserved = (node: Node): boolean =>

@@ -83,12 +83,18 @@ it("a fault removes a deadline, but not the state that had it", () => {
 })
 
 it("a known defect exempts only the claim that names it, and is counted", () => {
-  const known = claim.unlessDefect("a-defect", one)
+  const known = claim.unlessDefect("scaling-to-zero-forgotten", one)
   expect(checked({ ends: known })).toMatchObject({
     id: undefined,
-    cases: { "case.end-state-reached": { exempted: { "a-defect": 1 } } }
+    cases: { "case.end-state-reached": { exempted: { "scaling-to-zero-forgotten": 1 } } }
   })
   expect(checked({ ends: [...known, ...one] }).id).toBe("case.end-state-reached")
+})
+
+it("a known defect exempts no claim unless the run shows its cause", () => {
+  const known = claim.unlessDefect("terminating-slice-awaited", one)
+  expect(checked({ ends: known }).id).toBe("case.end-state-reached")
+  expect(checked({ timeline: claim.sometime(known, { until_ms: 5_000 }) }).id).toBe("case.timeline-followed")
 })
 
 it("a program is not blamed for the outcome of a case whose own request has failed", () => {

@@ -25,6 +25,9 @@ export interface Finding extends Pick<Violation, "decision" | "field"> {
   readonly obligation?: Obligation
 }
 
+/** The id of a finding about the outcome of a suite's case. Such a finding names no field and no event. */
+export const endOfCase = "case.end-state-reached"
+
 export interface KnownDefect extends Exemption {
   /** The symptom. */
   readonly says: string
