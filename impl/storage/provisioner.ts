@@ -15,14 +15,13 @@ import { controller as make } from "#impl/controller.ts"
 import { NotYet } from "#impl/controller/sync.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import type { Storage, StorageFailed } from "#impl/ports/storage.ts"
-import { affinityFor, chooseZone } from "#impl/storage/topology.ts"
+import { affinityFor, chooseZone, zoneKeyOf } from "#impl/storage/topology.ts"
 import { attributesClasses } from "#model/kinds/catalogue.ts"
 import { driverRetry_ms, driverRetry_ms_max, driverWorkers } from "#model/limits/storage.ts"
 import type { Schemas } from "#model/objects/metadata.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { GivenPersistentVolume, PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { StorageClass } from "#model/objects/storage-class.ts"
-import { zoneLabel } from "#model/objects/taints.ts"
 import {
   annotationOf, classNameOf, driver, inOneZone, provisionedBy, provisioner as provisionerAnnotation,
   provisionerFinalizer, replacedProvisioner, selectedNode
@@ -57,7 +56,7 @@ const zoneFor = (
   }
   if (node === undefined) return Effect.succeed(undefined)
   return Effect.map(client.get("nodes", "", node), ({ metadata }) =>
-    parameters?.[inOneZone] === undefined ? undefined : metadata.labels?.[zoneLabel])
+    parameters?.[inOneZone] === undefined ? undefined : metadata.labels?.[zoneKeyOf(storageClass)])
 }
 
 /** Asks the scheduler for another node (rescheduleProvisioning). */
@@ -98,7 +97,7 @@ const volumeFor = (
   return {
     apiVersion: "v1", kind: "PersistentVolume",
     metadata: { name: nameFor(claim), annotations: { [provisionedBy]: driver }, finalizers: [provisionerFinalizer],
-      ...(zone === undefined ? {} : { labels: { [zoneLabel]: zone } }) },
+      ...(zone === undefined ? {} : { labels: { [zoneKeyOf(storageClass)]: zone } }) },
     spec: {
       accessModes: spec.accessModes, capacity: { storage: spec.resources.requests["storage"]! },
       claimRef: { apiVersion: "v1", kind: "PersistentVolumeClaim", name, namespace, uid },

@@ -7,11 +7,15 @@ import type { Node } from "#model/objects/node.ts"
 import type { GivenPersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { StorageClass } from "#model/objects/storage-class.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
-import { byLabel, inOneZone } from "#model/objects/volume-constants.ts"
+import { byLabel, inOneZone, onOneNode } from "#model/objects/volume-constants.ts"
 
 /** 32-bit FNV-1. */
 const hashOf = (text: string): number =>
   [...text].reduce((hash, char) => (Math.imul(hash, 0x01000193) ^ char.charCodeAt(0)) >>> 0, 0x811c9dc5)
+
+/** The label of Nodes whose value a confined volume keeps. A volume on one node treats that node as its zone. */
+export const zoneKeyOf = ({ parameters }: StorageClass): string =>
+  parameters?.[inOneZone] === onOneNode ? "kubernetes.io/hostname" : zoneLabel
 
 /**
  * The zone of a claim without a selected node; undefined if no allowed node has one. The replicas of a StatefulSet get
@@ -23,7 +27,7 @@ export const chooseZone = (
   nodes: ReadonlyArray<Node>
 ): string | undefined => {
   const allowed = nodes.filter(({ metadata }) => allowsNode(storageClass, metadata.labels))
-  const zones = [...new Set(allowed.flatMap(({ metadata }) => metadata.labels?.[zoneLabel] ?? []))].sort()
+  const zones = [...new Set(allowed.flatMap(({ metadata }) => metadata.labels?.[zoneKeyOf(storageClass)] ?? []))].sort()
   const [, name = claim, ordinal = "0"] = /([^-]*)-(\d{1,9})$/.exec(claim) ?? []
   return zones[(hashOf(name) + Number(ordinal)) % zones.length]
 }
@@ -35,7 +39,7 @@ export const affinityFor = (
 ): Pick<NonNullable<GivenPersistentVolume["spec"]>, "nodeAffinity"> => {
   let terms = allowedTerms(storageClass)
   if (zone !== undefined && storageClass.parameters?.[inOneZone] !== byLabel) {
-    const inZone = { key: zoneLabel, operator: "In", values: [zone] } as const
+    const inZone = { key: zoneKeyOf(storageClass), operator: "In", values: [zone] } as const
     if (terms.length === 0) terms = [{}]
     terms = terms.map(({ matchExpressions = [] }) => ({ matchExpressions: [inZone, ...matchExpressions] }))
   }

@@ -29,6 +29,8 @@ export const replacedProvisioner = "plimsoll.test/replaced-provisioner"
 export const inOneZone = "in-one-zone"
 /** The value of `inOneZone` for volumes that record their zone only in a label, as in-tree plugins did. */
 export const byLabel = "label"
+/** The value of `inOneZone` for volumes that stay on one node. */
+export const onOneNode = "node"
 export const provisionerFinalizer = "external-provisioner.volume.kubernetes.io/finalizer"
 export const attacherFinalizer = `external-attacher/${driver}`
 

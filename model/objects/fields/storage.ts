@@ -72,13 +72,6 @@ const otherMedium: Gap = {
   when: (medium: string, _: unknown, owner: WithPodSpec) => !isUsableMedium(medium, owner)
 }
 
-const unattachedVolumes: Gap = {
-  decides: "start",
-  says: "A provisioner of local or NFS volumes gets network volumes, which are attached to one node at a time",
-  isStricter: true,
-  when: (provisioner: string) => /local|hostpath|nfs|topolvm/i.test(provisioner)
-}
-
 const dataSource: Gap = {
   decides: "scheduling",
   says: "A volume is provisioned empty, whether or not its data source exists",
@@ -188,10 +181,7 @@ export const storageFields: Table = {
     allowVolumeExpansion: modelled("api-server"),
     allowedTopologies: modelled("scheduler", "storage"),
     mountOptions: onlyForDriver,
-    provisioner: except(
-      assuming(binder, "The provisioner of a StorageClass is installed, and has capacity"),
-      unattachedVolumes
-    ),
+    provisioner: assuming(binder, "The provisioner of a StorageClass is installed, and has capacity"),
     volumeBindingMode: modelled("persistent-volume", "scheduler")
   },
   VolumeAttributesClass: { driverName: modelled("storage"), parameters: onlyForDriver },

@@ -4,7 +4,10 @@ import { allowedTerms } from "#impl/controller/allowed-topologies.ts"
 import type { Warning } from "#model/events/steps.ts"
 import { zoneLabel } from "#model/objects/taints.ts"
 import { defaultClassAnnotation } from "#model/objects/storage-class.ts"
-import { classNameOf, driver, inOneZone, noProvisioner, replacedProvisioner } from "#model/objects/volume-constants.ts"
+import {
+  classNameOf, driver, inOneZone, noProvisioner, onOneNode, replacedProvisioner
+} from "#model/objects/volume-constants.ts"
+import { BadInput } from "#harness/files/bad-input.ts"
 import { type Demand, fieldOf, podSpecOf } from "#harness/objects/demand.ts"
 import type { ManifestObject } from "#harness/objects/exported.ts"
 import { subjectOf } from "#harness/run/script/awaiting.ts"
@@ -19,10 +22,18 @@ const isShared = (claim: unknown): boolean =>
 const zonalProvisioners: ReadonlySet<unknown> = new Set(["ebs.csi.aws.com", "ebs.csi.eks.amazonaws.com",
   "kubernetes.io/aws-ebs", "pd.csi.storage.gke.io", "kubernetes.io/gce-pd", "disk.csi.azure.com",
   "kubernetes.io/azure-disk", "cinder.csi.openstack.org", "kubernetes.io/cinder"])
-/** ASSUMED: the drivers of other clouds' disks have such a name, and their disks are zonal too. */
-const isZonalProvisioner = (provisioner: unknown): boolean =>
-  zonalProvisioners.has(provisioner) || /\b(?:disk|block)/.test(String(provisioner))
 const replicated = /^regional-pd$|-high-availability$|_ZRS$/i
+
+/** The annotation of a StorageClass that says where its volumes can be used. */
+export const volumesKey = "plimsoll/volumes"
+export const volumesValues: ReadonlyArray<unknown> = ["node", "zone", "cluster", "shared"]
+
+type Annotated = { readonly metadata: { readonly annotations?: Readonly<Record<string, unknown>> | undefined } }
+
+/** Takes a class with the simulated driver. */
+export const hasUnknownDriver = ({ metadata: { annotations = {} } }: Annotated): boolean =>
+  replacedProvisioner in annotations && !zonalProvisioners.has(annotations[replacedProvisioner])
+  && !(volumesKey in annotations)
 
 const Topologies = Schema.Array(Schema.Struct({
   matchLabelExpressions: Schema.Array(Schema.Struct({ key: Schema.String, values: Schema.Array(Schema.String) }))
@@ -65,24 +76,47 @@ export const volumeHostsOf = (objects: ReadonlyArray<ManifestObject>): ReadonlyA
     .flatMap(({ values }) => values?.[0] ?? []))
 ]
 
-/** Only a provisioner without a slash can have a CSIDriver. */
+/** The annotation is the name of the provisioner's CSIDriver, which has no slash. An in-tree plugin has none. */
 const withReplacedProvisioner = (object: ManifestObject): ManifestObject => {
   const { metadata, provisioner } = object
   const annotations = metadata.annotations ?? {}
-  if (provisioner === driver || String(provisioner).includes("/") || !Predicate.isObject(annotations)) return object
-  const marked = { ...annotations, [replacedProvisioner]: String(provisioner) }
+  const isKnownPlugin = zonalProvisioners.has(provisioner) && String(provisioner).includes("/")
+  if (provisioner === driver || isKnownPlugin || !Predicate.isObject(annotations)) return object
+  const marked = { ...annotations, [replacedProvisioner]: String(provisioner).replaceAll("/", ".") }
   return { ...object, metadata: { ...metadata, annotations: marked } }
+}
+
+/** The value of `volumesKey`, as it is given or known. Throws BadInput. */
+const volumesOf = (object: ManifestObject): unknown => {
+  const given = object.metadata.annotations?.[volumesKey]
+  if (given !== undefined && !volumesValues.includes(given)) {
+    const expected = `expected one of ${volumesValues.join(", ")}`
+    throw new BadInput({ message: `${subjectOf(object)}: annotation ${volumesKey} is "${given}", ${expected}` })
+  }
+  const isReplicated = Object.values(Object(object["parameters"]))
+    .some((value) => typeof value === "string" && replicated.test(value))
+  return given ?? (zonalProvisioners.has(object["provisioner"]) && !isReplicated ? "zone" : undefined)
 }
 
 const simulatedClass = (object: ManifestObject): ManifestObject => {
   const parameters = object["parameters"] ?? {}
-  const isZonal = isZonalProvisioner(object["provisioner"]) && Predicate.isObject(parameters)
-    && !Object.values(parameters).some((value) => typeof value === "string" && replicated.test(value))
+  const volumes = volumesOf(object)
+  const isConfined = (volumes === "zone" || volumes === "node") && Predicate.isObject(parameters)
   const allowedTopologies = topologiesOf(object)
   return {
     ...withReplacedProvisioner(object), provisioner: driver, ...allowedTopologies.length > 0 && { allowedTopologies },
-    ...isZonal && { parameters: { ...parameters, [inOneZone]: "true" } }
+    ...isConfined && { parameters: { ...parameters, [inOneZone]: volumes === "node" ? onOneNode : "true" } }
   }
+}
+
+/** The volumes of a shared class need no attachment, which only a CSIDriver can say. */
+const driversFor = (objects: ReadonlyArray<ManifestObject>): ReadonlyArray<ManifestObject> => {
+  const names = objects.flatMap(({ kind, metadata: { annotations } }) =>
+    kind === "StorageClass" && annotations?.[volumesKey] === "shared" ? annotations[replacedProvisioner] ?? [] : [])
+  return [...new Set(names)]
+    .filter((name) => !objects.some(({ kind, metadata }) => kind === "CSIDriver" && metadata.name === name))
+    .map((name) =>
+      ({ apiVersion: "storage.k8s.io/v1", kind: "CSIDriver", metadata: { name }, spec: { attachRequired: false } }))
 }
 
 /**
@@ -165,7 +199,8 @@ export const storageClassesFor = (
   const supplied = [...defaultName === undefined ? [] : [defaultName], ...storageClasses.map(({ name }) => name)]
     .map(make)
   return {
-    objects: [...supplied, ...attributesClasses.map(attributesClass), ...capacityObjectsFor([...objects, ...supplied])],
+    objects: [...supplied, ...attributesClasses.map(attributesClass), ...capacityObjectsFor([...objects, ...supplied]),
+      ...driversFor(objects)],
     warnings: missing.filter(({ kind, name }) => name !== placeholderClass && !provides.includes(`${kind}/${name}`))
       .map((one) => assumedClassWarning(one, objects)),
     notes: missing.map(({ kind, name }) =>

@@ -7,6 +7,7 @@ import { podSpecPath } from "#properties/application/diagnosis/templates.ts"
 import type { ApplicationState } from "#properties/application/state.ts"
 import { isChange } from "#properties/framework/history.ts"
 import { type FieldUse, fieldUsesIn } from "#harness/manifests/fields/uses.ts"
+import { MovedVolumes } from "#harness/manifests/fields/moved-volumes.ts"
 import { refOf, refText } from "#properties/framework/object-ref.ts"
 
 export class CommittedFields {
@@ -16,17 +17,20 @@ export class CommittedFields {
   /** By the uid of a workload's pod. Only its last version counts, because a step may remove its gates. */
   readonly #ofPods = new Map<string, ReadonlyArray<FieldUse>>()
 
+  readonly #volumes: MovedVolumes
   readonly #release: string | undefined
 
   constructor(state: ApplicationState, release?: string) {
     this.#release = release
     this.#state = state
+    this.#volumes = new MovedVolumes(state)
   }
 
   onEvent({ event }: Line): void {
     if (!isChange(event) || event.type === "object.deleted") return
     const object = event.object as ApiObject
     const { ownerReferences, uid } = object.metadata
+    if (object.kind === "Pod") this.#volumes.onPod(object)
     if (ownerReferences === undefined) this.#objects.set(uid, object as ScriptObject)
     else if (object.kind === "Pod" && (event.type === "object.created" || this.#ofPods.has(uid))) this.#addPod(object)
   }
@@ -45,6 +49,10 @@ export class CommittedFields {
   }
 
   get uses(): ReadonlyArray<FieldUse> {
-    return [...fieldUsesIn([...this.#objects.values()], undefined, this.#release), ...[...this.#ofPods.values()].flat()]
+    return [
+      ...fieldUsesIn([...this.#objects.values()], undefined, this.#release),
+      ...[...this.#ofPods.values()].flat(),
+      ...this.#volumes.uses
+    ]
   }
 }

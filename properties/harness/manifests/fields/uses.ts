@@ -70,10 +70,6 @@ const missingComponentUses = (object: ScriptObject): ReadonlyArray<FieldUse> =>
     return { field: "status", gap, subject, affected: [subject] }
   })
 
-/** A StorageClass with its own provisioner. */
-const asWritten = (object: ScriptObject, written: Objects): ScriptObject =>
-  (object.kind === "StorageClass" && written.find((other) => subjectOf(other) === subjectOf(object))) || object
-
 /** Leaves out assumptions. `written` has the objects before Plimsoll has replaced their storage drivers. */
 export const fieldUsesIn = (
   objects: Objects,
@@ -83,7 +79,7 @@ export const fieldUsesIn = (
   ...unsupportedInlineUses(objects),
   ...objects.flatMap(missingComponentUses),
   ...objects.flatMap((object) =>
-    gapsIn(asWritten(object, written), release)
+    gapsIn(object, release)
       .filter(({ gap }) => gap.isAssumption !== true)
       .map((found) => ({
         ...found,

@@ -6,7 +6,8 @@ import { adviceFor, gapText, notModelledId } from "#harness/checks/unmodelled-fi
 import { type Claim, type Finding, type Reason, type Report, sourceText } from "#harness/report/report.ts"
 import { claimsOfStep, type FieldUse, isStricter } from "#harness/manifests/fields/uses.ts"
 import { sourceOf, type Sources } from "#harness/manifests/sources.ts"
-import { refOfText } from "#properties/framework/object-ref.ts"
+import { mayAffect } from "#harness/manifests/fields/related.ts"
+import { refText } from "#properties/framework/object-ref.ts"
 import { changedResources } from "#model/objects/fields/changes.ts"
 
 export interface FieldInput extends Sources {
@@ -31,6 +32,8 @@ export const fieldReason = (use: FieldUse, sources: Sources, advice = ""): Reaso
 
 /** These depend on every step of a pod. */
 const ofRunningPods: ReadonlyArray<string> = ["app.pod-ready", "app.replicas-ready", "app.rollout-finishes"]
+/** A pod that does not start violates these. */
+const ofStuckPods: ReadonlyArray<string> = [...ofRunningPods, ...claimsOfStep.start, "app.recovers"]
 
 const canDecide = (use: FieldUse, claim: Claim, { only = [] }: Report, { properties }: FieldInput): boolean => {
   const { decides } = use.gap
@@ -51,29 +54,27 @@ const distinct = (uses: ReadonlyArray<FieldUse>): ReadonlyArray<FieldUse> => {
   return [...byCause.values()].map(([first]) => first!)
 }
 
-/** The objects of a workload have names that begin with its name. A failed kubectl step names no object. */
-const concerns = ({ affected, subject }: FieldUse, { objects }: Finding): boolean =>
+/** A failed kubectl step names no object. */
+const concerns = ({ affected, subject }: FieldUse, { objects }: Finding, sources: Sources): boolean =>
   objects.length === 0 ||
-  [subject, ...affected]
-    .map(refOfText)
-    .some((own) => objects.some(({ name, namespace }) => namespace === own.namespace && name.startsWith(own.name)))
+  objects.some((object) => refText(object) === subject || affected.some((own) => mayAffect(own, object, sources)))
 
 /** The simulator may fail where Kubernetes does not. And a user may claim just the failure that the field causes. */
-const mayBeCausedBy = (use: FieldUse, finding: Finding, { claims }: Report): boolean => {
+const mayBeCausedBy = (use: FieldUse, finding: Finding, { claims }: Report, sources: Sources): boolean => {
   const { property } = finding
   // The objects of such a finding are a Service and its clients, and not the workload with the field.
   if (use.gap.decides === "traffic" && isStricter(use)) return claimsOfStep.traffic.includes(property)
   const isRequested = claims.some((claim) => claim.id === property && claim.isRequested)
   const isUsers = property === "app.step-succeeds" || (isRequested && !property.startsWith("app."))
-  const mayBeFalse = isUsers || (isStricter(use) && ofRunningPods.includes(property))
+  const mayBeFalse = isUsers || (isStricter(use) && ofStuckPods.includes(property))
   const hasEffect = decidesPods(use.gap) || (property === "app.step-succeeds" && changedResources(use.gap).length > 0)
   // A pod with a gate waits in Kubernetes too.
-  return mayBeFalse && !use.field.endsWith("schedulingGates") && hasEffect && concerns(use, finding)
+  return mayBeFalse && !use.field.endsWith("schedulingGates") && hasEffect && concerns(use, finding, sources)
 }
 
 export const withFieldGaps = (report: Report, input: FieldInput): Report => {
   const isDeciding = (use: FieldUse): boolean => {
-    if (report.findings.some((finding) => mayBeCausedBy(use, finding, report))) return true
+    if (report.findings.some((finding) => mayBeCausedBy(use, finding, report, input))) return true
     if (input.isScenario === true && use.gap.waitsForProgram === true) return false
     return decidesPods(use.gap) || report.claims.some((claim) => canDecide(use, claim, report, input))
   }
@@ -83,7 +84,7 @@ export const withFieldGaps = (report: Report, input: FieldInput): Report => {
   const waived = deciding.filter((use) => !open.includes(use))
   return {
     ...report,
-    findings: report.findings.filter((finding) => !open.some((use) => mayBeCausedBy(use, finding, report))),
+    findings: report.findings.filter((finding) => !open.some((use) => mayBeCausedBy(use, finding, report, input))),
     claims: report.claims.map((claim) => {
       const use = open.find((candidate) => canDecide(candidate, claim, report, input))
       return use === undefined ? claim : { ...claim, undecided: reasonOf(use).message }

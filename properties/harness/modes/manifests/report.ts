@@ -247,7 +247,9 @@ const runsText = ({ campaign, result, seed }: Checked): string => {
 
 const fieldUsesOf = ({ old, prepared, result }: Checked): ReadonlyArray<FieldUse> => [
   ...writtenFieldUses({ old, prepared }),
-  ...result.runs.filter(({ task }) => !task.steps.some(isUpgrade)).flatMap(({ outcome }) => outcome.fieldUses)
+  ...result.runs.flatMap(({ outcome, task }) =>
+    outcome.fieldUses.filter(({ subject }) => !task.steps.some(isUpgrade) || subject.startsWith("StorageClass "))
+  )
 ]
 
 const notesIn = ({ old, prepared, result }: Checked): ReadonlyArray<string> => {
