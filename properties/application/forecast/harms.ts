@@ -22,6 +22,7 @@ import { type Explanation, workloadOf } from "#properties/application/forecast/w
 import { diagnoseWorkload } from "#properties/application/diagnosis/creation.ts"
 import { ApplicationState } from "#properties/application/state.ts"
 import { committed } from "#properties/framework/history.ts"
+import { isByKubectl } from "#properties/framework/history/clients.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import { dataLossOf } from "#properties/application/forecast/data-loss.ts"
 
@@ -116,6 +117,8 @@ export class Harms {
   /** By node: the drains that have begun, and the last pod that has left each. */
   readonly #drains = new Map<string, { readonly began_ms: number; last?: Pod | undefined; isBlocked?: true }>()
   #at_ms = 0
+  /** By workload: its pods without a node before the first manifest or remedy was applied. */
+  #unplacedInSnapshot: ReadonlyMap<string, number> | undefined
 
   readonly #firstStep: number
 
@@ -147,6 +150,11 @@ export class Harms {
   onEvent(line: Line): void {
     const { event } = line
     this.#at_ms = line.at_ms
+    if (this.#unplacedInSnapshot === undefined && isByKubectl(line)) {
+      this.#unplacedInSnapshot = new Map(
+        Array.from(this.#tracked, ([subject, { unplaced }]) => [subject, unplaced.size])
+      )
+    }
     this.state.onEvent(line)
     const pod = committed(line, "pods")
     if (pod !== undefined) this.#onPod(pod.object, pod.type === "object.deleted")
@@ -159,7 +167,10 @@ export class Harms {
   #begin(step: Step, number: number): void {
     if (number < this.#firstStep || !isDisruptive(step)) return
     if (this.#step === undefined) {
-      for (const one of this.#tracked.values()) one.before = { ready: one.ready.size, unplaced: one.unplaced.size }
+      for (const [subject, one] of this.#tracked) {
+        const unplaced = this.#unplacedInSnapshot && (this.#unplacedInSnapshot.get(subject) ?? 0)
+        one.before = { ready: one.ready.size, unplaced: Math.min(one.unplaced.size, unplaced ?? Infinity) }
+      }
     }
     this.#step = step
   }

@@ -28,6 +28,7 @@ import { withRevisions } from "#harness/manifests/snapshot/revisions.ts"
 import { type Contents, NumberedStandIns } from "#harness/manifests/snapshot/stand-ins.ts"
 import { asStored, type Times } from "#harness/manifests/snapshot/stored.ts"
 import { absentNodes, suppliedFor, withProvisioners } from "#harness/manifests/snapshot/supplied.ts"
+import { unknownRemovals } from "#harness/manifests/snapshot/unknown-removals.ts"
 import { withResolvedReferences } from "#harness/manifests/snapshot/uids.ts"
 import { withOperator } from "#harness/manifests/snapshot/operators.ts"
 import {
@@ -139,7 +140,11 @@ const subjectsIn = (objects: ReadonlyArray<ApiObject>): ((object: ApiObject) => 
   return (object) => (isKind(object, "Pod") ? workloadOf(object, state) : nameOf(state.rootOf(object)))
 }
 
-const topologyOf = (snapshot: Snapshot, { taken_ms }: Times): LoadedSnapshot["topology"] => ({
+const topologyOf = (
+  snapshot: Snapshot,
+  { taken_ms }: Times,
+  applied: ReadonlyArray<ApiObject>
+): LoadedSnapshot["topology"] => ({
   etcds: 1,
   apiServers: 1,
   schedulers: 1,
@@ -153,7 +158,7 @@ const topologyOf = (snapshot: Snapshot, { taken_ms }: Times): LoadedSnapshot["to
   hasStorage: true,
   hasStorageClasses: false,
   hasFastPulls: true,
-  resources: resourcesFor(snapshot.objects),
+  resources: resourcesFor([...snapshot.objects, ...applied]),
   programs: [],
   // The file cannot show the exemptions of the real API server.
   disabledAdmissionPlugins: ["PodSecurity"],
@@ -266,7 +271,8 @@ const load = (state: ClusterState, found: ReadonlyArray<Found>, options: Options
     .filter((object) => !isKind(object, "Pod") || !isOver(object) || nodes.has(object.spec.nodeName ?? ""))
   const supplied = store([...absentNodes(given), ...suppliedFor(given, covers)])
   const manifests = manifestsBeside(state, standIns, options)
-  const applied = manifests.map(({ object }) => object as unknown as ApiObject).filter(isWebhookConfiguration)
+  const beside = manifests.map(({ object }) => object as unknown as ApiObject)
+  const applied = beside.filter(isWebhookConfiguration)
   const latest = new Map([...configurations, ...applied].map((object) => [nameOf(object), object]))
   const { played, services } = webhooksOf(configurations, given, covers)
   const needed = given.filter((object) => !options.isLean || object.kind !== "Service" || services.has(keyOf(object)))
@@ -287,14 +293,15 @@ const load = (state: ClusterState, found: ReadonlyArray<Found>, options: Options
     }),
     ...[...problems].map(
       ([object, problem]) => [subjectOf(object), `the API server would refuse it: ${problem}`] as const
-    )
+    ),
+    ...unknownRemovals(found, beside, (one) => asStored(one, times, release.topology.kubernetes).object)
   ])
   const snapshot = { objects, complete }
   const dropped = unknown.map(({ field, object }) => ({ subject: subjectOf(object), field }))
   const ofRelease = releaseAssumptions(release, found, dropped)
   const ofMoments = momentGaps(state, decidingResources)
   return {
-    topology: { ...topologyOf(snapshot, times), ...release.topology },
+    topology: { ...topologyOf(snapshot, times, beside), ...release.topology },
     manifests,
     unplayed: found
       .map(({ object }) => object)

@@ -1,5 +1,4 @@
 /** A snapshot as the application of a scenario or of a served session. */
-import { resourcesFor } from "#model/kinds/catalogue.ts"
 import { plural } from "#harness/counts.ts"
 import { subjectOf } from "#harness/run/script/apply.ts"
 import type { Prepared } from "#harness/manifests/application/prepare.ts"
@@ -22,7 +21,7 @@ export const preparedSnapshot = (loaded: LoadedSnapshot): PreparedSnapshot => {
   const services = restored.filter(({ kind }) => kind === "Service")
   return {
     application: {
-      topology: { ...topology, resources: resourcesFor([...restored, ...objects]) },
+      topology,
       objects,
       // The selector of a Service may match pods that the snapshot lacks.
       uncheckedServices: gaps.some(({ about }) => about === "pods")

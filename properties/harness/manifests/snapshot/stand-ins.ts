@@ -1,10 +1,15 @@
 /** Replaces the values of Secrets, ConfigMaps and `env` by numbered stand-ins. Equal values get equal ones. */
 import { Predicate } from "effect"
+import { lastApplied, storedIn } from "#harness/run/script/last-applied.ts"
 import { manifestAnnotations } from "#harness/secrets/content-stand-ins.ts"
 import { knownSecrets } from "#harness/secrets/known-secrets.ts"
 
 const mapValues = (record: object, change: (value: unknown, key: string) => unknown): Record<string, unknown> =>
   Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value, key)]))
+
+interface Annotated {
+  readonly metadata?: { readonly annotations?: object }
+}
 
 export type Contents = "ConfigMap" | "Secret" | "env"
 
@@ -40,6 +45,18 @@ export class NumberedStandIns {
   }
 
   applyTo<O extends { readonly kind: string }>(object: O): O {
+    const masked = this.#withStandIns(object) as O & Annotated
+    const manifest = storedIn((object as Annotated).metadata)
+    if (!Predicate.isObject(manifest)) return masked
+    // A later apply removes the fields that only this manifest has.
+    const text = `${JSON.stringify(this.#withStandIns({ ...manifest, kind: object.kind }))}\n`
+    return {
+      ...masked,
+      metadata: { ...masked.metadata, annotations: { ...masked.metadata?.annotations, [lastApplied]: text } }
+    }
+  }
+
+  #withStandIns<O extends { readonly kind: string }>(object: O): O {
     const masked = this.#masked(object) as Record<string, unknown>
     if (object.kind !== "Secret" && object.kind !== "ConfigMap") return masked as O
     if (this.#kept.includes(object.kind)) {

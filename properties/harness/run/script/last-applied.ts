@@ -5,7 +5,7 @@ import { methodOf } from "#harness/objects/tools.ts"
 
 /** TotalAnnotationSizeLimitB. */
 export const annotations_max_bytes = 256 * 1024
-const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
+export const lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
 
 interface Annotated {
   readonly annotations?: Readonly<Record<string, string>> | undefined

@@ -107,6 +107,12 @@ const applyOnServer = ({ object, onForced, onWarning, resource }: Write): Action
     })
   })
 
+/** An object that was there before the run, as one of a snapshot, has its last manifest in its annotation. */
+const withStoredManifest = (write: Write): Action<Write> =>
+  storesManifest(write.object)
+    ? Effect.map(liveObject(write), ({ metadata }) => ({ ...write, last: storedIn(metadata) }))
+    : Effect.succeed(write)
+
 const send = (write: Write): Action<unknown> => {
   const method = methodOf(write.object)
   if (method === "if-absent") return Effect.catchTag(create(write), "AlreadyExists", () => Effect.void)
@@ -115,7 +121,7 @@ const send = (write: Write): Action<unknown> => {
   if (isOnServer) return applyOnServer(write)
   const change = method === "replace" ? replace : patch
   return write.last === undefined
-    ? Effect.catchTag(create(write), "AlreadyExists", () => change(write))
+    ? Effect.catchTag(create(write), "AlreadyExists", () => Effect.flatMap(withStoredManifest(write), change))
     : Effect.catchTag(change(write), "NotFound", () => create(write))
 }
 

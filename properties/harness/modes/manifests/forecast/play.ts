@@ -1,6 +1,8 @@
 /** Plays one disruption of a forecast. */
 import type { Line } from "#model/events.ts"
 import type { StepOf, Warning } from "#model/events/steps.ts"
+import { problemsOf } from "#properties/application.ts"
+import { independentProblems } from "#properties/application/accepted.ts"
 import { type Harm, Harms } from "#properties/application/forecast/harms.ts"
 import type { ApplicationState } from "#properties/application/state.ts"
 import type { Inspection } from "#harness/modes/manifests/forecast/hazards.ts"
@@ -12,6 +14,8 @@ import { textOf } from "#harness/checks/violation.ts"
 import { refOfText } from "#properties/framework/object-ref.ts"
 import type { Property } from "#properties/framework/property.ts"
 import type { CaseCounts } from "#harness/checks/cases.ts"
+
+const ofWorkloads = ["app.rollout-finishes", "app.pod-scheduled", "app.pod-ready", "app.replicas-ready"]
 
 export interface Drain {
   readonly node: string
@@ -54,6 +58,14 @@ export interface PlayOptions {
   readonly listen?: (line: Line) => void
 }
 
+/** The harms compare with the cluster after the manifests. A cause may be something that the snapshot lacks. */
+const problemsOfManifests = (state: ApplicationState, { script }: RunInput): ReadonlyArray<string> => {
+  const problems = problemsOf({ state, at_ms: Infinity, uncheckedServices: script!.uncheckedServices ?? [] })
+  return independentProblems([...problems].filter(({ id }) => ofWorkloads.includes(id))).map(
+    ({ message, subject }) => `once the manifests are applied, ${subject} is not healthy: ${message}`
+  )
+}
+
 export function* play(input: RunInput, options: PlayOptions = {}): Sliced<Played> {
   const { firstStep, inspect, listen, onDrain, properties = [], signal } = options
   const harms = new Harms(firstStep)
@@ -79,6 +91,7 @@ export function* play(input: RunInput, options: PlayOptions = {}): Sliced<Played
     } else if (event.type === "step.rejected" && entity === "0") rejections.push(event)
     else if (event.type === "step.ended") {
       ended++
+      if (entity === "0" && input.script!.objects.length > 0) undecided.push(...problemsOfManifests(harms.state, input))
       // A forecast has only the Services of webhooks, and judges them by their pods.
       warnings.push(...(event.warnings ?? []).filter(({ subject }) => refOfText(subject).kind !== "Service"))
       if (event.outcome === "failed") undecided.push(`step ${entity} failed: ${event.message}`)
