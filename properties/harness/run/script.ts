@@ -1,6 +1,7 @@
 /** Plays the script of an input: deploys its objects, performs its steps in order, and ends the safety phase. */
 import { Effect, Struct } from "effect"
 import { type Client, layer } from "#impl/client.ts"
+import { start_max_ms } from "#impl/cluster/snapshot/evidence.ts"
 import * as kubeProxy from "#impl/kube-proxy.ts"
 import type { Journal } from "#impl/journal.ts"
 import { type Network, Process } from "#impl/ports.ts"
@@ -8,7 +9,7 @@ import type { Cluster } from "#impl/cluster.ts"
 import type { EventOf, Line } from "#model/events.ts"
 import type { Script, Step, StepOf, Warning } from "#model/events/steps.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
-import { problemsOf } from "#properties/application.ts"
+import { acceptedNow, problemsOf } from "#properties/application.ts"
 import { unfinishedDrains } from "#properties/application/problems.ts"
 import { ApplicationState } from "#properties/application/state.ts"
 import { hasOtherWriters } from "#harness/checks/users/unwritten.ts"
@@ -343,14 +344,20 @@ export class ScriptPlayer {
   }
 
   #settle(): Action<Ending> {
-    const { script: { accepted, deadline_ms, uncheckedServices = [] }, state, world } = this.#stage
-    const problem = () => problemsOf({ state, at_ms: world.now_ms, uncheckedServices }, accepted).next().value
+    const { script: { accepted, deadline_ms, uncheckedServices = [] }, podChanges, state, world } = this.#stage
+    const now = () => ({ state, at_ms: world.now_ms, uncheckedServices })
+    const problem = () => problemsOf(now(), accepted).next().value
+    const hasStoppedChanging = (): boolean => world.now_ms >= podChanges.busyUntil_ms + notice_ms
     return Effect.gen({ self: this }, function*() {
       yield* Effect.sleep(Math.max(settlePoll_ms, this.#busyUntil_ms - world.now_ms))
       const isFaultFree = world.faultsInForce.length === 0
       // The only open step is this one.
       const isSettled = yield* until(() => world.now_ms >= state.disturbed_ms + notice_ms && state.steps.size === 1
         && problem() === undefined, deadline_ms, settlePoll_ms)
+      // A workload whose failure is accepted may also just be starting.
+      if (isSettled) {
+        yield* until(() => acceptedNow(now(), accepted).size === 0 || hasStoppedChanging(), start_max_ms, settlePoll_ms)
+      }
       const last = problem()
       if (!isSettled && isFaultFree) this.waited_ms = deadline_ms - notice_ms
       return isSettled ? { outcome: "ok" } as const
