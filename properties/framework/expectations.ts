@@ -16,6 +16,17 @@ import {
 const isStarting = ({ objects }: Case, { end_ms, epoch_ms }: History): boolean =>
   end_ms !== undefined && objects.some(({ metadata }) => epoch_ms + end_ms - createdAt_ms(metadata) < starting_ms)
 
+/**
+ * A dump has no time of its own, and may be much later than its newest timestamp. Only the heartbeat of a Lease or of a
+ * Node shows that it is not.
+ */
+const showsItsTime = ({ coverage, end_ms = 0, epoch_ms, now }: History): boolean => {
+  const isRecent = (time: string | null | undefined): boolean =>
+    epoch_ms + end_ms - Date.parse(time ?? "") < starting_ms
+  return coverage.hasTimes || now.leases.all().some(({ spec }) => isRecent(spec?.renewTime)) ||
+    now.nodes.all().some(({ status }) => status?.conditions?.some((one) => isRecent(one.lastHeartbeatTime)))
+}
+
 const isFalseOfEmptySet = ({ isOverSet, test }: Expression): boolean => {
   try {
     return isOverSet && !test([])
@@ -39,7 +50,7 @@ class Builder {
   }
 
   invariant(from: Expectation["from"]): Property {
-    return this.#explained("the expression was never true of a selected object",
+    const property = this.#explained("the expression was never true of a selected object",
       always(this.#id, this.#says("always"), [], (history) => {
         const cases = this.#follow(history)
         const { expression } = this.#compiled
@@ -52,6 +63,27 @@ class Builder {
           return isChecked && changed.isTrue ? satisfied : undefined
         }
       }, [...Cases.hears, "step.ended"]))
+    if (from === "start") return property
+    const whyUndated = (history: History): string | undefined => {
+      const starting = this.#starting(history)
+      if (starting === undefined || showsItsTime(history)) return undefined
+      return `it is false of ${starting}, which may still be starting; the input shows no time, so add its Leases`
+    }
+    return {
+      ...property,
+      whyUndecided: (history) => property.whyUndecided!(history) ?? whyUndated(history),
+      note: (history) => {
+        const starting = showsItsTime(history) ? this.#starting(history) : undefined
+        return starting && `${this.#id} exempts what is younger than five minutes, and is false of it: ${starting}`
+      }
+    }
+  }
+
+  /** Names the young objects at the end of a recording, of which the expression has never been true. */
+  #starting(history: History): string | undefined {
+    const cases = history.end_ms === undefined ? [] : this.#runs.get(history)?.listed ?? []
+    const starting = cases.filter((last) => !last.wasEverTrue && !last.isTrue && isStarting(last, history))
+    return starting.length === 0 ? undefined : starting.map(({ entity }) => entity).join(", ")
   }
 
   bounded(within: string, duringFaults: boolean): Property {

@@ -1,9 +1,10 @@
 /** One evaluation of a checked CEL expression. Source: CEL's language definition, "Evaluation". */
 import { callCost, celCost_max, CostExceeded, errorCost, traversalCost } from "#model/objects/cel/cost.ts"
-import { hiddenField } from "#model/objects/cel/json.ts"
+import { hiddenField, readHiddenFields } from "#model/objects/cel/json.ts"
 import type { Library } from "#model/objects/cel/library.ts"
 import { type Entry, type Node, type NodeOf, unescaped } from "#model/objects/cel/syntax.ts"
 import {
+  Absent,
   CelError,
   compare,
   fail,
@@ -23,6 +24,7 @@ const unwrapped = (value: unknown): unknown => (value instanceof Optional ? valu
 
 /** A list's keys are its indexes. */
 const pairsOf = (value: unknown): ReadonlyArray<Pair> => {
+  readHiddenFields(value)
   if (value instanceof Map) return [...value]
   return Array.isArray(value) ? value.map((item, i) => [BigInt(i), item]) : noOverload()
 }
@@ -50,9 +52,12 @@ const select = (target: unknown, { field, mode }: NodeOf<"select">): unknown => 
 
 const index = (target: unknown, key: unknown, isOptional: boolean): unknown => {
   const found = lookUp(target, key)
+  const hidden =
+    found === undefined ? hiddenField(target instanceof Optional ? target.value : target, String(key)) : undefined
   if (isOptional || target instanceof Optional) return new Optional(found)
   if (found !== undefined) return found
-  return fail(`${Array.isArray(target) ? "index out of bounds" : "no such key"}: ${String(key)}`)
+  if (hidden !== undefined) return hidden
+  throw new Absent(`${Array.isArray(target) ? "index out of bounds" : "no such key"}: ${String(key)}`)
 }
 
 const withUniqueKeys = (pairs: ReadonlyArray<Pair>): unknown => {
@@ -148,6 +153,8 @@ export class Evaluation {
       return name === ".or" ? new Optional(present) : present
     }
     const values = args.map(valueOf)
+    if (name === "_in_") hiddenField(values[1], String(values[0]))
+    else if (name === "size" || name === ".size") readHiddenFields(values[0])
     this.#charge(callCost(name, values))
     return this.#library.call(name, values)
   }

@@ -61,6 +61,12 @@ export const hiddenField = (map: unknown, name: string): unknown => {
   return source !== undefined && Object.hasOwn(source, name) ? fromJson(Reflect.get(source, name)) : undefined
 }
 
+/** Reads each such field, for an operation that depends on all keys of the map. */
+export const readHiddenFields = (map: unknown): void => {
+  const source = map instanceof Map ? sources.get(map) : undefined
+  for (const name of source === undefined ? [] : Object.getOwnPropertyNames(source)) Reflect.get(source!, name)
+}
+
 export const base64Of = (bytes: Uint8Array): string =>
   btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join(""))
 

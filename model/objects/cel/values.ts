@@ -8,8 +8,10 @@ export type Fields = ReadonlyMap<unknown, unknown>
 
 /** A mistake in an expression, or the error value of an evaluation. */
 export class CelError extends Error {}
+/** The expression reads a field, a key or an item that is absent. */
+export class Absent extends CelError {}
 /** A field that the expression names is absent. */
-export class NoSuchField extends CelError {
+export class NoSuchField extends Absent {
   readonly field: string
   constructor(field: string) {
     super(`no such key: ${field}`)

@@ -5,7 +5,13 @@ import type { ApiObject } from "#model/kinds.ts"
 import type { Expression } from "#properties/framework/expectations/cel.ts"
 import { unknownField } from "#properties/framework/expectations/field-paths.ts"
 import { Matches } from "#properties/framework/expectations/matches.ts"
-import { foundText, isSelected, selectionText } from "#properties/framework/expectations/selection.ts"
+import {
+  errorText,
+  foundText,
+  isOfKind,
+  isSelected,
+  selectionText
+} from "#properties/framework/expectations/selection.ts"
 import { type History, isChange } from "#properties/framework/history.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import { hiddenValueTest } from "#properties/framework/expectations/hidden-values.ts"
@@ -66,8 +72,11 @@ export class Cases {
     const object = event.object as ApiObject
     const { uid } = object.metadata
     this.#observe(object)
+    const isListed = event.type === "object.seen"
+    const endsList = isListed && isOfKind(select.kind, object) && this.#history.coverage.endsList(event.resource, uid)
+    const completesSet = endsList && expression.isOverSet && this.#objects.size > 0
     if (event.type !== "object.deleted" && isSelected(select, object)) this.#objects.set(uid, object)
-    else if (!this.#objects.delete(uid)) return this.#onAbsence(line)
+    else if (!this.#objects.delete(uid) && !completesSet) return this.#onAbsence(line)
     else if (!expression.isOverSet) return void this.#cases.delete(uid)
     const whyHidden = this.#objects.has(uid) ? this.#hiddenValueIn(object) : undefined
     if (whyHidden !== undefined) {
@@ -76,6 +85,8 @@ export class Cases {
     }
     if (this.#unknownField !== undefined || (expression.isOverSet && this.whyHidden !== undefined)) return undefined
     if (!expression.isOverSet) return this.#evaluate(uid, nameOf(object), [object], line)
+    // A part of a list is no state that the cluster has had.
+    if (isListed && !endsList) return undefined
     return this.#evaluate(setKey, selectionText(select), [...this.#objects.values()], line)
   }
 
@@ -135,7 +146,7 @@ export class Cases {
     try {
       isTrue = expression.test(expression.isOverSet ? objects : objects[0]!)
     } catch (error) {
-      const message = `${where}: cannot evaluate the expression for ${entity}: ${(error as Error).message}`
+      const message = `${where}: cannot evaluate the expression for ${entity}: ${errorText(error, expression, objects)}`
       throw Object.assign(new Error(message), { stack: message })
     }
     const before = this.#cases.get(key) ?? this.#unmetInitially()

@@ -3,6 +3,8 @@
  * kind, but the absence of one is not.
  */
 import type { Selection } from "#model/events/expectation.ts"
+import { compileCel, ignores } from "#properties/framework/expectations/cel.ts"
+import { unwrittenEventsFor } from "#properties/framework/expectations/event-reasons.ts"
 
 /** Source: plugin/pkg/auth/authorizer/rbac/bootstrappolicy, v1.36. */
 export const isBootstrapPolicy = (name: string): boolean =>
@@ -26,13 +28,13 @@ export const createdAtStart: ReadonlyMap<string, (name: string) => boolean> = ne
   ["ClusterRoleBinding", isBootstrapPolicy]
 ])
 
-/** Says which objects of the selection a simulated cluster lacks, if the claim with this code may concern them. */
-export const missingFrom = ({ kind, labels, name }: Selection, code: string): string | undefined => {
-  if (kind === "Event") {
-    return /\breason\b/.test(code)
-      ? undefined
-      : "it is about Events of any reason, and Plimsoll does not write all that Kubernetes does; compare their reason"
-  }
+export const lacksEvents =
+  "it is about Events of any reason, and Plimsoll does not write all that Kubernetes does; " +
+  "limit it to the reasons that Plimsoll writes"
+
+/** Says which objects of the selection a simulated cluster lacks, if this CEL expression may concern them. */
+export const missingFrom = ({ kind, labels, name }: Selection, source: string): string | undefined => {
+  if (kind === "Event") return ignores(compileCel(source), unwrittenEventsFor(source)) ? undefined : lacksEvents
   const isCreated = createdAtStart.get(kind.split(".")[0]!)
   if (isCreated === undefined || labels !== undefined || (name !== undefined && !isCreated(name))) return undefined
   return `it also selects Kubernetes' own ${kind} objects, which a simulated cluster lacks; select by name or labels`

@@ -46,3 +46,9 @@ const valuesOf = ({ ast }: Expression, object: ApiObject): ReadonlyArray<string>
 export const foundText = (expression: Expression, objects: ReadonlyArray<ApiObject>): string =>
   !expression.isOverSet ? valuesOf(expression, objects[0]!).join(", ") : `${objects.length} selected` +
     objects.slice(0, 10).map((one) => `; ${[one.metadata.name, ...valuesOf(expression, one)].join(", ")}`).join("")
+
+/** The error of an evaluation, with the fields that the expression reads. */
+export const errorText = (error: unknown, expression: Expression, objects: ReadonlyArray<ApiObject>): string => {
+  const found = foundText(expression, objects)
+  return (error as Error).message + (found === "" ? "" : ` (${found})`)
+}

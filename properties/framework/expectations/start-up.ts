@@ -1,5 +1,5 @@
 /**
- * Decides from when an `always` expectation applies, so that objects have time to start.
+ * Decides from when an `always` expectation applies: once it is true, or else once its objects have had time to start.
  * docs/reference/expectations.md states the rule.
  */
 import type { Line } from "#model/events.ts"
@@ -69,7 +69,6 @@ const replacedAt = ({ entity, event }: Line): string | undefined => {
 interface Waiting {
   readonly latest: Case
   readonly created_ms: number
-  readonly hasBeenTrue: boolean
 }
 
 const setKey = ""
@@ -79,11 +78,9 @@ export class StartUp {
   readonly #history: History
   /** True if the expression is about one object, or is true of the empty set. No further object can then mend it. */
   readonly #isOfEachObject: boolean
-  /** By uid, or `setKey`. */
+  /** The objects, or the set, of which the expression has never been true. By uid, or `setKey`. */
   readonly #waiting = new Map<string, Waiting>()
   readonly #started = new Set<string>()
-  /** The uids of the pods that have been ready before the current event. */
-  readonly #startedPods = new Set<string>()
   #deployment: "running" | "ended" | undefined
   #polled_ms = -Infinity
 
@@ -95,13 +92,10 @@ export class StartUp {
 
   /** `changed` is the case that the event has changed. Returns a case that violates the expectation now. */
   onEvent(line: Line, changed: Case | undefined): Case | undefined {
-    const replaced = this.#replacedWhileFalse(line) ?? (changed && this.#madeTrueOtherwise(line, changed))
+    const replaced = this.#replacedWhileFalse(line) ?? (changed && this.#corrected(line, changed))
     if (line.event.type === "object.deleted") {
       this.#waiting.delete(line.entity)
       this.#started.delete(line.entity)
-      this.#startedPods.delete(line.entity)
-    } else if (isChange(line.event) && line.event.object.kind === "Pod" && isReady(line.event.object)) {
-      this.#startedPods.add(line.entity)
     }
     const falsified = changed && this.#falsified(changed, line)
     return replaced ?? falsified ?? this.#startedWhileFalse(line)
@@ -122,7 +116,7 @@ export class StartUp {
   #replacedWhileFalse(line: Line): Case | undefined {
     const uid = replacedAt(line)
     const waiting = uid === undefined ? undefined : (this.#waiting.get(uid) ?? this.#waiting.get(setKey))
-    if (waiting === undefined || waiting.latest.isTrue) return undefined
+    if (waiting === undefined) return undefined
     const { created_ms, latest } = waiting
     const replaced = latest.objects.find(({ metadata }) => metadata.uid === uid)
     if (replaced === undefined) return undefined
@@ -130,52 +124,30 @@ export class StartUp {
     return isOld || (this.#isOfEachObject && (hasRunToEnd(replaced) || !this.#readsStatus(latest))) ? latest : undefined
   }
 
-  /** The expression was not waiting for a start if a user's edit makes it true, or the end of started work. */
-  #madeTrueOtherwise(line: Line, changed: Case): Case | undefined {
-    const { entity, event } = line
-    const before = this.#waiting.get(this.#expression.isOverSet ? setKey : entity)?.latest
-    if (before === undefined || before.isTrue || !changed.isTrue) return undefined
-    if (event.type === "object.updated" && isByKubectl(line) && this.#deployment !== "running") return before
-    return this.#isOfEachObject && (this.#startedPods.has(entity) || this.#endsSurplusJob(line, before))
-      ? before
-      : undefined
-  }
-
-  /** True if a Job ends that made the expression false only together with other Jobs. */
-  #endsSurplusJob({ entity, event }: Line, { objects }: Case): boolean {
-    if (!isChange(event) || event.object.kind !== "Job") return false
-    const hasEnded = event.type === "object.deleted" || isFinished(event.object)
-    return hasEnded && this.#expression.test(objects.filter(({ metadata }) => metadata.uid === entity))
+  /** The expression was not waiting for a start if a user's edit makes it true. */
+  #corrected(line: Line, { isTrue }: Case): Case | undefined {
+    const isEdit = line.event.type === "object.updated" && isByKubectl(line) && this.#deployment !== "running"
+    return isTrue && isEdit ? this.#waiting.get(this.#expression.isOverSet ? setKey : line.entity)?.latest : undefined
   }
 
   #falsified(latest: Case, { at_ms, event }: Line): Case | undefined {
-    const { claimsAbsence, isOverSet } = this.#expression
+    const { isOverSet } = this.#expression
     const [first] = latest.objects
     const key = isOverSet ? setKey : first!.metadata.uid
-    if (claimsAbsence || this.#started.has(key)) return latest.isTrue ? undefined : latest
-    const before = this.#waiting.get(key)
-    // A member that joins a starting set has its own time to start.
-    const hasGrown = event.type === "object.created" && !latest.isTrue && this.#readsStatus(latest)
-    if (!latest.isTrue && before?.hasBeenTrue === true && !hasGrown) return latest
-    if (first === undefined) return void (before?.hasBeenTrue || this.#waiting.delete(key))
+    if (latest.wasEverTrue || this.#started.has(key)) return this.#start(key, latest)
+    if (first === undefined) return void this.#waiting.delete(key)
 
-    // The status of a workload that has no pod yet says nothing.
-    const isBlank = (object: ApiObject): boolean =>
-      object.kind !== "Pod" && isStarting(object) === true && !statusOf(object)["replicas"]
-    const hasBeenTrue = latest.isTrue && !(latest.objects.some(isBlank) && this.#readsStatus(latest))
-    const created_ms = before?.created_ms ?? Math.min(at_ms, this.#createdAt_ms(first) || Infinity)
-    this.#waiting.set(key, { latest, created_ms, hasBeenTrue })
+    const created_ms = this.#waiting.get(key)?.created_ms ?? Math.min(at_ms, this.#createdAt_ms(first) || Infinity)
+    this.#waiting.set(key, { latest, created_ms })
     const wasListedOld =
       event.type === "object.seen" &&
-      this.#isOfEachObject &&
       latest.objects.every((object) => at_ms - this.#createdAt_ms(object) >= starting_ms)
-    const isUp = this.#deployment !== "running" && isStarting(first) === false
-    return wasListedOld || (!isOverSet && (hasBeenTrue || isUp)) ? this.#start(key) : undefined
+    const isUp = !isOverSet && this.#deployment !== "running" && isStarting(first) === false
+    return wasListedOld || isUp ? this.#start(key, latest) : undefined
   }
 
   /** Returns the case if it is false. */
-  #start(key: string): Case | undefined {
-    const { latest } = this.#waiting.get(key)!
+  #start(key: string, latest: Case): Case | undefined {
     this.#waiting.delete(key)
     this.#started.add(key)
     return latest.isTrue ? undefined : latest
@@ -184,7 +156,7 @@ export class StartUp {
   #startedWhileFalse({ at_ms, entity, event }: Line): Case | undefined {
     if (entity === "0" && event.type === "step.began") this.#deployment = "running"
     if (entity === "0" && event.type === "step.ended") this.#deployment = "ended"
-    // A list is incomplete until its last object.
+    // The workloads of a namespace may be listed after the selected objects.
     if (this.#deployment === "running" || event.type === "object.seen") return undefined
     // With a real controller, the deployment's own step does not wait. The next one does.
     const isNextStep = event.type === "step.began" || (event.type === "phase.began" && event.phase === "healed")
@@ -203,7 +175,7 @@ export class StartUp {
     const wasDeployed = ({ latest }: Waiting): boolean =>
       isDeployed && !(latest.objects.some(isBecomingAvailable) && this.#readsStatus(latest))
     const started = [...this.#waiting].filter(([, waiting]) => wasDeployed(waiting) || hasStarted(waiting))
-    return started.flatMap(([key]) => this.#start(key) ?? [])[0]
+    return started.map(([key, { latest }]) => this.#start(key, latest))[0]
   }
 
   #startingNamespaces(): ReadonlySet<string | undefined> {

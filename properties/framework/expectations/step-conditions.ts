@@ -1,10 +1,10 @@
 /** The conditions of the steps `wait` and `expect`: CEL expressions, and those of `kubectl wait --for`. */
 import type { StepOf } from "#model/events/steps.ts"
 import type { ApiObject } from "#model/kinds.ts"
-import { compileCel } from "#properties/framework/expectations/cel.ts"
+import { AbsentValue, compileCel } from "#properties/framework/expectations/cel.ts"
 import { CostExceeded } from "#model/objects/cel/cost.ts"
 import { expressionText } from "#properties/framework/expectations/secrets.ts"
-import { foundText, selectionText } from "#properties/framework/expectations/selection.ts"
+import { errorText, foundText, selectionText } from "#properties/framework/expectations/selection.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 
 type Claim = StepOf<"wait" | "expect">
@@ -12,6 +12,8 @@ export interface Unmet {
   readonly message: string
   /** The object that does not meet the condition, as "Deployment shop/web". */
   readonly subject?: string
+  /** Present if the expression has no value: it reads something that is absent, or it has another error. */
+  readonly error?: "absent" | "other"
 }
 /** Returns undefined if the selected objects meet the condition. Otherwise it names one, with the values found. */
 export type Test = (objects: ReadonlyArray<ApiObject>) => Unmet | undefined
@@ -44,32 +46,42 @@ const rolledOut = new Map([
     && ${count("numberAvailable")} >= ${count("desiredNumberScheduled")}`]
 ])
 
-const unmet = (subject: string, step: Claim, found: string): string =>
-  `${subject} does not meet ${claimText(step)}${found === "" ? "" : `: ${found}`}`
+/** The values that do not meet the condition. */
+interface Found extends Pick<Unmet, "error"> {
+  readonly text: string
+}
 
-/** At least one object must be selected. `find` returns the values of an object that does not meet the condition. */
-const forEach = (step: Claim, find: (object: ApiObject) => string | undefined): Test => (objects) => {
+const unmet = (subject: string, step: Claim, { error, text }: Found): Unmet => error === undefined
+  ? { message: `${subject} does not meet ${claimText(step)}${text === "" ? "" : `: ${text}`}` }
+  : { message: `cannot evaluate ${claimText(step)} for ${subject}: ${text}`, error }
+
+/** At least one object must be selected. An object for which the condition is false comes before one with an error. */
+const forEach = (step: Claim, find: (object: ApiObject) => Found | undefined): Test => (objects) => {
+  let withError: Unmet | undefined
   for (const object of objects) {
     const found = find(object)
-    if (found !== undefined) return { message: unmet(nameOf(object), step, found), subject: nameOf(object) }
+    if (found === undefined) continue
+    const result = { ...unmet(nameOf(object), step, found), subject: nameOf(object) }
+    if (found.error === undefined) return result
+    withError ??= result
   }
-  return objects.length > 0 ? undefined : { message: `no object matches ${selectionText(step.select)}` }
+  return objects.length > 0 ? withError : { message: `no object matches ${selectionText(step.select)}` }
 }
 
 const ofCel = (step: Claim, source: string): Test => {
   const expression = compileCel(source)
   const { isOverSet, test } = expression
-  const find = (objects: ReadonlyArray<ApiObject>): string | undefined => {
+  const find = (objects: ReadonlyArray<ApiObject>): Found | undefined => {
     try {
-      return test(isOverSet ? objects : objects[0]!) ? undefined : foundText(expression, objects)
+      return test(isOverSet ? objects : objects[0]!) ? undefined : { text: foundText(expression, objects) }
     } catch (error) {
       if (error instanceof CostExceeded) throw error
-      return (error as Error).message
+      return { text: errorText(error, expression, objects), error: error instanceof AbsentValue ? "absent" : "other" }
     }
   }
   return !isOverSet ? forEach(step, (object) => find([object])) : (objects) => {
     const found = find(objects)
-    return found === undefined ? undefined : { message: unmet(selectionText(step.select), step, found) }
+    return found && unmet(selectionText(step.select), step, found)
   }
 }
 
@@ -79,7 +91,7 @@ interface ObservedStatus {
 }
 
 /** Source: kubectl pkg/cmd/wait/condition.go, v1.36. */
-const ofCondition = (step: Claim, type: string, wanted: string): Test => forEach(step, (object) => {
+const conditionProblem = (object: ApiObject, type: string, wanted: string): string | undefined => {
   const { conditions = [], observedGeneration } = (object as { status?: ObservedStatus }).status ?? {}
   const isSame = (value: unknown, text: string): boolean => String(value).toLowerCase() === text.toLowerCase()
   const found = conditions.find((one) => isSame(one["type"], type))
@@ -91,6 +103,11 @@ const ofCondition = (step: Claim, type: string, wanted: string): Test => forEach
   }
   return isSame(found["status"], wanted) ? undefined
     : [`${String(found["type"])} is ${String(found["status"])}`, found["message"] ?? []].flat().join(": ")
+}
+
+const ofCondition = (step: Claim, type: string, wanted: string): Test => forEach(step, (object) => {
+  const text = conditionProblem(object, type, wanted)
+  return text === undefined ? undefined : { text }
 })
 
 /** Throws an Error if the condition is invalid. The test throws only CostExceeded. */

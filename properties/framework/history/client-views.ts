@@ -98,7 +98,7 @@ export class ClientViews {
   readonly #externalRestarts: Array<number> = []
   /** The user agents of the external clients that have written. */
   readonly #externalAgents = new Set<string>()
-  readonly #missedRenewals = new MissedRenewals()
+  readonly missedRenewals = new MissedRenewals()
   #isSimulated = false
   #replaced: Replaced | undefined
   /** All that the run replaces. The properties of one replaced component get a `run.started` that names only it. */
@@ -120,7 +120,7 @@ export class ClientViews {
         const { object, resource, revision, writer } = event
         if (writer?.startsWith(externalWriter) === true) this.#externalAgents.add(writer.slice(externalWriter.length))
         if (!this.#isSimulated && event.type === "object.updated" && event.resource === "leases") {
-          this.#missedRenewals.onUpdate(at_ms, event.previous, event.object)
+          this.missedRenewals.onUpdate(at_ms, event.previous, event.object)
         }
         if (resource === "leases" || resource === "events") return
         const previous = event.type === "object.updated" ? event.previous : undefined
@@ -185,7 +185,7 @@ export class ClientViews {
 
   /** See `Versioned.forget`. */
   forget(before_ms: number): void {
-    this.#missedRenewals.forget(before_ms)
+    this.missedRenewals.forget(before_ms)
     for (const lists of [this.#commits, this.#ownedCommits]) {
       for (const [key, commits] of lists) {
         commits.splice(0, commits.findLastIndex(({ at_ms }) => at_ms < before_ms) + 1)
@@ -325,7 +325,7 @@ export class ClientViews {
       oldest: (resource): OldestView => ({
         at_ms: this.#isSimulated
           ? this.#able.observedUntil_ms(kind, resource, decided_ms)
-          : this.#missedRenewals.currentAt_ms(decided_ms) - sync_ms,
+          : this.missedRenewals.currentAt_ms(decided_ms) - sync_ms,
         revision: this.#oldestList(`${writer.replace(externalWriter, "")} ${resource}`, requests, firstSent)
       }),
       ownRequests: (commit) => (commit.writer === writer ? this.#ownRequests(commit, kind, process) : none)

@@ -17,6 +17,8 @@ export interface Extent {
   readonly namespaces?: Iterable<string> | undefined
   /** True if the input does not say that. It then covers the namespaces of its objects, or all with a system one. */
   readonly infersNamespaces?: boolean | undefined
+  /** False if the input's only times are the timestamps in its objects, as in a dump. */
+  readonly hasTimes?: boolean | undefined
 }
 
 interface Period {
@@ -39,8 +41,12 @@ export class Coverage {
   /** Undefined for all. */
   #namespaces: Set<string> | undefined
   #isComplete = false
+  readonly hasTimes: boolean
+  /** By resource: the uid of the last object of its list. */
+  readonly #listEnds = new Map<string, string>()
 
-  constructor({ incomplete, infersNamespaces = false, namespaces, resources }: Extent = {}) {
+  constructor({ hasTimes = true, incomplete, infersNamespaces = false, namespaces, resources }: Extent = {}) {
+    this.hasTimes = hasTimes
     this.#incomplete = new Set(incomplete)
     const ofNamespaces = [...this.#incomplete].filter((entry) => entry.includes("/"))
     this.#lackingSomewhere = new Set(ofNamespaces.map((entry) => entry.split("/")[0]!))
@@ -81,6 +87,16 @@ export class Coverage {
     if (!this.#infersNamespaces || !namespace) return
     if (systemNamespaces.has(namespace)) this.#namespaces = undefined
     this.#namespaces?.add(namespace)
+  }
+
+  /** Call it for each object of a list, in the order of their initial observations. */
+  noteListed(resource: string, uid: string): void {
+    this.#listEnds.set(resource, uid)
+  }
+
+  /** False if further objects of the same list follow the initial observation of this one. */
+  endsList(resource: string, uid: string): boolean {
+    return (this.#listEnds.get(resource) ?? uid) === uid
   }
 
   /** The input has every object of the resource from this time on. */

@@ -2,8 +2,7 @@
  * A recording shows no faults, but it shows when a leader did not renew its Lease. That leader may have been paused or
  * cut off, and may then act on what it had observed before.
  *
- * Deviates: A recording does not name its writers, so a gap in any election counts for every write. A leader that wakes
- * up after another has taken its Lease leaves no sign, and its views count as current.
+ * Deviates: A recording does not name its writers, so a gap in any election counts for every write.
  */
 import { retryPeriod_ms } from "#model/limits.ts"
 import type { Lease } from "#model/objects/lease.ts"
@@ -20,6 +19,11 @@ export class MissedRenewals {
   /** The gaps that have ended, each with the time in which the same leader catches up. */
   readonly #gaps: Array<Period> = []
 
+  /** The earliest last renewal of a leader that has lost its Lease. It may wake up at any time. */
+  #deposed_ms = Infinity
+  /** If true, a leader counts as paused unless its Lease shows that it was not. */
+  assumesPauses = false
+
   /** Takes note of an update of a Lease. */
   onUpdate(at_ms: number, before: Lease, after: Lease): void {
     const { name } = after.metadata
@@ -29,6 +33,7 @@ export class MissedRenewals {
     if (last !== undefined && at_ms - last.from_ms > renewed_ms) {
       const isSameLeader = holder === before.spec.holderIdentity
       this.#gaps.push({ from_ms: last.from_ms, to_ms: isSameLeader ? at_ms + sync_ms : at_ms })
+      if (!isSameLeader) this.#deposed_ms = Math.min(this.#deposed_ms, last.from_ms)
     }
     if (holder === "") this.#open.delete(name)
     else this.#open.set(name, { from_ms: at_ms, to_ms: Infinity })
@@ -36,10 +41,11 @@ export class MissedRenewals {
 
   /** The last time at which every leader that may write at `at_ms` is known to have been up to date. */
   currentAt_ms(at_ms: number): number {
+    if (this.assumesPauses && this.#open.size < elections.size) return -Infinity
     const gaps = [...this.#gaps, ...this.#open.values()].filter(
       ({ from_ms, to_ms }) => at_ms - from_ms > renewed_ms && at_ms <= to_ms
     )
-    return Math.min(at_ms, ...gaps.map(({ from_ms }) => from_ms))
+    return Math.min(at_ms, this.assumesPauses ? this.#deposed_ms : at_ms, ...gaps.map(({ from_ms }) => from_ms))
   }
 
   forget(before_ms: number): void {

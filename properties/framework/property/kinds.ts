@@ -56,6 +56,8 @@ export interface Named extends Traits {
   readonly whyUnexercised?: (history: History) => string
   /** Says why the cases that held do not decide the claim, if they do not. */
   readonly whyUndecided?: (history: History) => string | undefined
+  /** A sentence for the report of `judge`, which names the objects that were exempt at the end. */
+  readonly note?: (history: History) => string | undefined
   /** For a check that follows from a specification: its component (specification/component.ts). */
   readonly specified?: { readonly name: string }
   /** For such a check: the conditions, by the type of the write, or the work. */

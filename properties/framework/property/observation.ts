@@ -169,23 +169,32 @@ export class Proxies {
     if (Array.isArray(value))
       return Object.freeze(value.map((item, index) => this.#ofValue(item, childOf(place, index))))
     const children = new Map<string, { readonly place: Place; readonly proxy: unknown }>()
-    // The target is a copy, because a proxy of a frozen object must return that object's own children.
-    return new Proxy({ ...value } as Record<string | symbol, unknown>, {
-      set: () => false,
-      deleteProperty: () => false,
-      get: (_, key) => {
-        const found: unknown = Reflect.get(value, key)
-        if (typeof key === "symbol" || typeof found === "function" || key === "toJSON") return found
-        let child = children.get(key)
-        if (child === undefined) {
-          const below = childOf(place, key)
-          child = { place: below, proxy: this.#ofValue(found, below) }
-          children.set(key, child)
+    // The target is not the value, because a proxy of a frozen object must return that object's own children.
+    return new Proxy(
+      { [Symbol.for("nodejs.util.inspect.custom")]: () => value },
+      {
+        has: (_, key) => key in value,
+        ownKeys: () => Object.keys(value),
+        getOwnPropertyDescriptor: (_, key) => {
+          const descriptor = Reflect.getOwnPropertyDescriptor(value, key)
+          return descriptor && { ...descriptor, configurable: true }
+        },
+        set: () => false,
+        deleteProperty: () => false,
+        get: (_, key) => {
+          const found: unknown = Reflect.get(value, key)
+          if (typeof key === "symbol" || typeof found === "function" || key === "toJSON") return found
+          let child = children.get(key)
+          if (child === undefined) {
+            const below = childOf(place, key)
+            child = { place: below, proxy: this.#ofValue(found, below) }
+            children.set(key, child)
+          }
+          this.#observer.read(child.place, found)
+          return found === undefined ? this.#observer.inPlaceOf?.(child.place) : child.proxy
         }
-        this.#observer.read(child.place, found)
-        return found === undefined ? this.#observer.inPlaceOf?.(child.place) : child.proxy
       }
-    })
+    )
   }
 
   #ofStore(store: object): object {
@@ -217,6 +226,11 @@ export class Proxies {
   }
 }
 
+const withProxies = new WeakSet<Property["make"]>()
+
+/** True for a result of `observed`. */
+export const getsProxies = ({ make }: Property): boolean => withProxies.has(make)
+
 /** The same property, which reports to the observer what it reads. A hand-written monitor stays as it is. */
 export const observed = (property: Property, observer: Observer): Property => {
   const declared = declarations.get(property.make)
@@ -235,5 +249,6 @@ export const observed = (property: Property, observer: Observer): Property => {
   const observedCheck = check && { check: (subject: object, context: Context) => call(check, subject, context) }
   const { make } = declared.withCallbacks({ each, while: observedPremise, ...observedCheck })
   declarations.set(make, declared)
+  withProxies.add(make)
   return { ...property, make } as Property
 }

@@ -156,6 +156,11 @@ export class Monitors {
       .map(([, broken]) => ({ ...broken, line: given[lines.indexOf(broken.line)] ?? broken.line }))
   }
 
+  /** See `MissedRenewals.assumesPauses`. */
+  assumePauses(): void {
+    this.#history.views.missedRenewals.assumesPauses = true
+  }
+
   /** Call it before the first event. Otherwise `targets` stays empty. */
   findTargets(): void {
     this.#history.part(ReachedTargets).isWanted = true
@@ -339,6 +344,10 @@ export class Monitors {
   /** By property, in their order: the cases that held, or the obligations that were opened. */
   get premises(): ReadonlyArray<number> {
     return this.#all.map((monitor) => this.users.breaches.countOf(monitor)?.premises ?? monitor.cases)
+  }
+
+  get notes(): ReadonlyArray<string> {
+    return this.#all.flatMap(({ property }) => property.note?.(this.#history) ?? [])
   }
 
   /** Omits `sometimes` properties, and those of components that the run did not start. */

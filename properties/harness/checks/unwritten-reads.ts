@@ -1,6 +1,7 @@
 /** Finds out whether a user's claim reads a field that Kubernetes writes and Plimsoll does not, or a stand-in. */
 import { Predicate } from "effect"
 import { withChildren } from "#harness/secrets/content-stand-ins.ts"
+import { isInCallback } from "#harness/processes/stuck-callback.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { unwrittenFields } from "#model/objects/fields/unwritten.ts"
 import { keepingFlags, replacedValue, secretReadText } from "#properties/framework/expectations/hidden-values.ts"
@@ -94,7 +95,7 @@ export class UnwrittenReads {
     return this.#contents.of(object)
   }
 
-  /** The object with a getter for each unwritten field that it lacks. The getters are not enumerable. */
+  /** The object with a getter for each unwritten field that it lacks. Listing the keys beside one reads it too. */
   watched(object: ApiObject): ApiObject {
     if (object.kind === "Secret") {
       const onRead = (): void => void (this.#read ??= secretReadText(object))
@@ -136,10 +137,28 @@ export class UnwrittenReads {
   #copy(value: object, { below, fields }: Place): Fields {
     const copy: Fields = { ...value }
     for (const [name, place] of below) if (name in copy) copy[name] = this.#withGetters(copy[name], place)
-    for (const [name, field] of fields) {
-      const get = (): void => void (this.#read ??= `it reads ${field}, which Kubernetes writes and Plimsoll does not`)
-      if (!(name in copy)) Object.defineProperty(copy, name, { get })
+    const lacking = [...fields.keys()].filter((name) => !(name in copy))
+    const noteRead = (name: string): void =>
+      void (this.#read ??= `it reads ${fields.get(name)}, which Kubernetes writes and Plimsoll does not`)
+    for (const name of lacking) Object.defineProperty(copy, name, { get: () => noteRead(name) })
+    if (lacking.length === 0) return copy
+    // Plimsoll itself lists keys too, for example to convert an object for CEL.
+    const noteLookUp = (name: string | symbol): void => {
+      if (isInCallback() && lacking.includes(name as string)) noteRead(name as string)
     }
-    return copy
+    return new Proxy(copy, {
+      has: (target, name) => {
+        noteLookUp(name)
+        return Reflect.has(target, name)
+      },
+      getOwnPropertyDescriptor: (target, name) => {
+        noteLookUp(name)
+        return Reflect.getOwnPropertyDescriptor(target, name)
+      },
+      ownKeys: (target) => {
+        noteLookUp(lacking[0]!)
+        return Reflect.ownKeys(target)
+      }
+    })
   }
 }

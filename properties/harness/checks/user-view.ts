@@ -7,6 +7,7 @@ import type { Line } from "#model/events.ts"
 import { withZeroCounts } from "#model/objects/omitted-counts.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import { isChange } from "#properties/framework/history.ts"
+import { getsProxies } from "#properties/framework/property/observation.ts"
 import { UnknownRead } from "#properties/framework/property/reads.ts"
 import type { Monitor } from "#harness/checks/monitor.ts"
 import { UnwrittenRead, UnwrittenReads } from "#harness/checks/unwritten-reads.ts"
@@ -16,6 +17,10 @@ const kindsWithZeros: ReadonlySet<string> = new Set(["DaemonSet", "ReplicaSet", 
 
 const hasReportedCounts = (object: ApiObject): boolean =>
   kindsWithZeros.has(object.kind) && "observedGeneration" in Object(Reflect.get(object, "status"))
+
+const copiedText =
+  "it copies a part of an object that lacks a field which Kubernetes writes and Plimsoll does not; " +
+  "read the fields by their names"
 
 export class UserView {
   readonly #reads = new UnwrittenReads()
@@ -37,7 +42,7 @@ export class UserView {
     let hasGivenUp = false
     const guarded = <Result>(evaluate: () => Result): Result | undefined => {
       if (hasGivenUp) return undefined
-      const result = this.#resultOf(evaluate)
+      const result = this.#resultOf(evaluate, monitor)
       if (!(result instanceof UnwrittenRead || result instanceof UnknownRead)) return result
       hasGivenUp = true
       giveUp(result.message)
@@ -49,18 +54,21 @@ export class UserView {
     monitor.holds = () => guarded(holds)
   }
 
-  #resultOf<Result>(evaluate: () => Result): Result | UnwrittenRead | UnknownRead {
+  #resultOf<Result>(evaluate: () => Result, { property }: Monitor): Result | UnwrittenRead | UnknownRead {
     try {
       return this.#reads.resultOf(evaluate)
     } catch (error) {
       if (error instanceof UnknownRead) return error
+      // `structuredClone` refuses a proxy without calling it. A search then repeats the run without its own proxies.
+      const isRefusedCopy = error instanceof DOMException && error.name === "DataCloneError"
+      if (isRefusedCopy && this.#isOwnRun && !getsProxies(property)) return new UnwrittenRead(copiedText)
       throw error
     }
   }
 
   #ofObject(committed: ApiObject): ApiObject {
-    const object = this.#reads.withWatchedContents(committed)
-    if (hasReportedCounts(object)) return withZeroCounts(object)
+    const watched = this.#reads.withWatchedContents(committed)
+    const object = hasReportedCounts(watched) ? withZeroCounts(watched) : watched
     return this.#isOwnRun ? this.#reads.watched(object) : object
   }
 }

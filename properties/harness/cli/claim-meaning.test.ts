@@ -157,7 +157,14 @@ describe("an `always` expectation", () => {
 
   it.each([
     ["Deployment", ofDeployment("object.status.unavailableReplicas == 0")],
-    ["StatefulSet", ofPods("objects.all(p, ready(p))")],
+    ["StatefulSet", ofPods("objects.all(p, ready(p))")]
+  ])("is violated by a starting %s once %j has been true", async (kind, expectation) => {
+    const given = { expectation, manifests: [workload(kind, "web:1")], steps: [{ advance: "1s" }] }
+    expect(await verdictOf(given)).toMatch(/^Violated/)
+  })
+
+  it.each([
+    ["Deployment", ofDeployment("object.status.availableReplicas == 2")],
     ["StatefulSet", ofPods("size(objects.filter(p, ready(p))) == 2")],
     ["StatefulSet", ofPods("ready(object)")]
   ])("lets a %s start under $always", async (kind, expectation) => {

@@ -5,6 +5,7 @@ import { checkForeignFlags, checkIdleFlags, type Given, selectedMode, valuesOf }
 import { passVariables } from "#harness/external/program-environment.ts"
 import { isBelow } from "#harness/files/paths.ts"
 import { checkLimit } from "#harness/files/run-limits.ts"
+import { releaseInFlag, statedReleaseDoubt } from "#harness/options/kubernetes-flag.ts"
 import type { Mode, ModeContext, ValuesOf } from "#harness/options/mode.ts"
 import { reportFlags } from "#harness/options/shared-flags.ts"
 import { commandText, type Value } from "#harness/report/command-text.ts"
@@ -98,9 +99,15 @@ export const runMode = async (command: ModesOfCommand, request: Request, host: H
     if (report.claims.every(({ paused }) => paused === undefined)) return report
     return (await import("#harness/saved/paused-waits.ts")).withPausedTraces(report, out)
   }
+  const withRelease = (report: Report): Report => {
+    const release = releaseInFlag(flags["kubernetes"] as string | undefined)
+    const doubt = release && statedReleaseDoubt(release)
+    return doubt === undefined ? report : { ...report, undecided: [...new Set([...report.undecided, doubt])] }
+  }
   const report = await mode
     .run({ ...flags, ...extra }, context)
     .then(withTraces)
+    .then(withRelease)
     .finally(() => {
       host.progress.clear()
       out.close()

@@ -184,7 +184,10 @@ describe("a step", () => {
       steps: [{ patch: { target, patch: { metadata: { annotations } } } }, step]
     }
     const commands = read(given).steps.map((played) => stepText(played, ""))
-    expect([play(given).violations[0]!.broken.message, ...commands].join()).not.toMatch(/marmalade|bWFybWFs/)
+    const { undecided, violations } = play(given)
+    const messages = [...violations.map(({ broken }) => broken.message), ...undecided]
+    expect(messages).not.toEqual([])
+    expect([...messages, ...commands].join()).not.toMatch(/marmalade|bWFybWFs/)
   })
 
   it("is printed so that a shell passes the simulated arguments", () => {

@@ -8,7 +8,7 @@ import {
   laterPatchWithout,
   nearestKnownRelease
 } from "#model/kinds/releases.ts"
-import { laterReleaseDoubt, releaseCaveat, releaseText } from "#harness/options/kubernetes-flag.ts"
+import { laterReleaseDoubt, releaseCaveat, releaseText, statedReleaseDoubt } from "#harness/options/kubernetes-flag.ts"
 import type { ManifestObject } from "#harness/objects/exported.ts"
 import { subjectOf } from "#harness/run/script/apply.ts"
 import { type ClusterDescription, releaseNamed } from "#harness/manifests/cluster-description/schema.ts"
@@ -30,7 +30,7 @@ export interface ChosenRelease {
   readonly notes: ReadonlyArray<string>
   /** Present if the run follows another release than the named one. */
   readonly caveat?: string | undefined
-  /** Present if the input shows a later release than Plimsoll knows, and no flag has settled that. */
+  /** Present if the user names an unknown release, or if the input shows a later one than Plimsoll knows. */
   readonly doubt?: string | undefined
 }
 
@@ -45,7 +45,8 @@ const chosen = (release: string, origin: string): ChosenRelease => {
 }
 
 export const chooseRelease = ({ ofControlPlane, ofNodes, stated }: ReleaseEvidence): ChosenRelease => {
-  if (stated !== undefined) return chosen(releaseNamed(stated)!, "")
+  const named = releaseNamed(stated)
+  if (named !== undefined) return { ...chosen(named, ""), doubt: statedReleaseDoubt(named) }
   const kubelets = ofNodes.flatMap((version) => releaseNamed(version) ?? [])
   const shown = ofControlPlane ?? kubelets.toSorted(compareReleases).at(-1)
   if (shown === undefined) return chosen(defaultRelease, ", the default")

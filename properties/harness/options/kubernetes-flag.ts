@@ -27,8 +27,15 @@ export const releaseCaveat = (release: string): string | undefined => {
   return nearest === release ? undefined : `checked as Kubernetes ${nearest}, because Plimsoll does not know ${release}`
 }
 
+/** Why a check of the release that the user has named cannot be *held*. */
+export const statedReleaseDoubt = (release: string): string | undefined => {
+  const nearest = nearestKnownRelease(release)
+  if (nearest === release) return undefined
+  return `Plimsoll does not know Kubernetes ${release}, and followed ${nearest}; pass --kubernetes ${nearest}`
+}
+
 /**
- * Why an input of this release cannot be *held*, unless the user has stated the release. A later release may have
+ * Why an input of this release cannot be *held*, unless the user has stated a known one. A later release may have
  * changed anything. An earlier one gets only `releaseCaveat`: its stored objects show which features it has.
  */
 export const laterReleaseDoubt = (shown: string): string | undefined => {

@@ -1,11 +1,12 @@
 /** Finds out whether a user's property is about objects that the components of a simulated run do not write. */
-import { unwrittenReasonIn } from "#properties/framework/expectations/event-reasons.ts"
+import { unwrittenEventsFor, unwrittenReasonIn } from "#properties/framework/expectations/event-reasons.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { withoutComments } from "#properties/framework/property/callback-source.ts"
 import { callbacksOf } from "#properties/framework/property/observation.ts"
+import type { Context } from "#properties/framework/property/declaration.ts"
 import { needsOf } from "#properties/framework/required-events.ts"
 import { type RunInput, type Topology, unwrittenIn } from "#harness/generate/run-input.ts"
-import { isUniversal, missingFrom } from "#properties/framework/expectations/partial-kinds.ts"
+import { isUniversal, lacksEvents, missingFrom } from "#properties/framework/expectations/partial-kinds.ts"
 
 export const codeOf = (property: Property): string => {
   const { check, while: premise } = callbacksOf(property) ?? { check: property.make }
@@ -37,13 +38,48 @@ interface Doubt {
   readonly isRefutable: boolean
 }
 
+const unknownContext = new Proxy({} as Context, {
+  get: (): never => {
+    throw new Error("the context of an unwritten Event is unknown")
+  }
+})
+
+/** True if the reason of each unwritten Event alone makes the premise false, or the check true. */
+const ignoresUnwrittenEvents = (property: Property, code: string): boolean => {
+  const { check, each, while: premise } = callbacksOf(property) ?? {}
+  if (typeof each !== "string" || !/^events\b/.test(each)) return false
+  const ignores = (event: object): boolean =>
+    (premise !== undefined && !premise(event, unknownContext)) || check?.(event, unknownContext) === true
+  try {
+    return unwrittenEventsFor(code).every(ignores)
+  } catch {
+    return false
+  }
+}
+
+/** A list of Events that is searched for one reason, as in `.events.all().some((e) => e.reason === "BackOff")`. */
+const searchByReason = new RegExp(
+  [
+    /\.events\s*\.\w+\([^()]*\)\s*\.(?:some|find|findLast|filter)\(\s*\(?[^()]*\)?\s*=>/.source,
+    // The other operands of the test can only narrow it.
+    /[^|?()!]*\breason ===? ["'`]\w+["'`][^|?()]*\)/.source
+  ].join(""),
+  "g"
+)
+
 /** Present if the property is about objects of which a simulated cluster has only some. */
 export const doubtAbout = (property: Property, input: RunInput): Doubt | undefined => {
   const { expectation, kind } = property
-  const select = expectation?.select ?? (needsOf(property).includes("events") ? { kind: "Event" } : undefined)
-  if (select === undefined || kind === "sometimes" || hasProgram(input)) return undefined
+  if (kind === "sometimes" || hasProgram(input)) return undefined
   const code = codeOf(property)
-  const why = missingFrom(select, code)
-  const isAboutEach = expectation === undefined ? !/\.events\b/.test(code) : isUniversal(code)
-  return why === undefined ? undefined : { why, isRefutable: kind === "always" && isAboutEach }
+  if (expectation !== undefined) {
+    const why = missingFrom(expectation.select, code)
+    return why === undefined ? undefined : { why, isRefutable: kind === "always" && isUniversal(code) }
+  }
+  if (![...needsOf(property), ...(property.optional ?? [])].includes("events")) return undefined
+  const listsEvents = /\.events\b/.test(code)
+  const isDecided = listsEvents
+    ? !/\.events\b/.test(code.replace(searchByReason, "")) && !/^events\b/.test(String(callbacksOf(property)?.each))
+    : ignoresUnwrittenEvents(property, code)
+  return isDecided ? undefined : { why: lacksEvents, isRefutable: kind === "always" && !listsEvents }
 }

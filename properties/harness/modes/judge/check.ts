@@ -29,7 +29,8 @@ import { type Choice, select, type Selection } from "#harness/checks/selection.t
 import type { Header } from "#traces/format.ts"
 import { notModelledId } from "#harness/checks/unmodelled-fields.ts"
 import { objectComplete } from "#harness/modes/judge/check/incomplete-objects.ts"
-import { laterReleaseDoubt, releaseInFlag } from "#harness/options/kubernetes-flag.ts"
+import { laterReleaseDoubt, releaseInFlag, statedReleaseDoubt } from "#harness/options/kubernetes-flag.ts"
+import { blamingIds, withoutSecondReading, withPossiblePauses } from "#harness/modes/judge/check/possible-pauses.ts"
 import { TrueContents } from "#harness/modes/judge/check/true-contents.ts"
 
 export interface Given extends Choice {
@@ -51,7 +52,7 @@ export interface Given extends Choice {
   readonly onProgress?: (read: number, size: number) => void
 }
 
-type Reading = Given & { readonly sortsAudit: boolean }
+type Reading = Given & { readonly sortsAudit: boolean; readonly assumesPauses?: boolean }
 
 /** With the verdict of `conclusionOf`, this is the JSON output. */
 export interface Judged {
@@ -179,7 +180,7 @@ const check = async (
     hasRequestsAt: (at_ms) => !facts.hasTimes || facts.audited === undefined ||
       (at_ms >= facts.audited[0] && at_ms <= facts.audited[1]),
     limits: () => limitsOf(facts.flags, flags), agents: facts.agents,
-    release: () => stated ?? facts.release,
+    release: () => stated ?? facts.release, assumesPauses: options.assumesPauses,
     isVerbatim: used.some(({ form }) => form === "recording"),
     ...isSimulatedRun ? { isOwn: true } : trace ? {} : { possibleSources: inRecordings },
     ...isSimulatedRun && isEarlyRun(trace.input.head) ? { restriction: earlyRestriction } : {},
@@ -202,12 +203,12 @@ const check = async (
   const unconfirmed = isConfirmed ? []
     : [`${recorded}: the trace records a violation that its events alone do not show; \`plimsoll replay\` reruns it`]
   const { cases: differences, isAssumed, shown: version } = checker.cluster
-  const releaseDoubt = stated === undefined && version !== undefined ? laterReleaseDoubt(version) : undefined
+  const releaseDoubt = stated === undefined ? version && laterReleaseDoubt(version) : statedReleaseDoubt(stated)
   const judged: Judged = {
     ...version !== undefined && { release: { version, differences, ...isAssumed && { isAssumed } } },
     ...facts.isRecordedSnapshot === true && used.length === 1 && { isRecordedSnapshot: true as const },
     ...coverage && { coverage }, damaged: facts.damaged, ...isOfApplication && { ofApplication: recorded },
-    verdicts, lines: checker.lines, notes: [...facts.notes, ...checker.writers.notes],
+    verdicts, lines: checker.lines, notes: [...facts.notes, ...checker.notes],
     undecided: [...checker.undecided(metNeeds), ...unconfirmed, ...isSimulatedRun ? [] : storeDoubts(verdicts),
       ...releaseDoubt === undefined ? [] : [releaseDoubt]],
     gaps: checker.gaps.map(({ at_ms, why }) => ({ at: timestampOf(at_ms), why })),
@@ -253,7 +254,16 @@ export const judgeInput = async (
   const header = files.find(({ form }) => form === "trace")?.firstRecords[0]?.value as Header | undefined
   const judge = async (reading: Reading): Promise<Judgement> => {
     const { judged, partial } = await check(files, allowances, selection, reading)
-    return { header, judged, readAgain: (sink) => readAgain(files, sink, reading, partial) }
+    const hasCaches = header === undefined && files.some(({ form }) => form !== "snapshot" && form !== "other")
+    const blaming = hasCaches ? blamingIds(judged).filter((id) => !selection.own.some((own) => own.id === id)) : []
+    const again = async (): Promise<ReadonlyArray<Verdict>> => {
+      if (files.some(({ input }) => !input.isRereadable)) return withoutSecondReading(judged)
+      const second = await check(files, allowances, { ...selection, ids: new Set(blaming), isNarrowed: true },
+        { ...reading, assumesPauses: true })
+      return second.judged.verdicts
+    }
+    const certain = blaming.length === 0 ? judged : withPossiblePauses(judged, await again())
+    return { header, judged: certain, readAgain: (sink) => readAgain(files, sink, reading, partial) }
   }
   try {
     return await judge({ ...options, sortsAudit: false })

@@ -174,7 +174,7 @@ it("the line of a verdict held names a release that Plimsoll does not know", asy
   expect((await run("judge", old)).stdout).toMatch(caveat("1.34", "1.28"))
   expect((await forecast("kubeadm.json")).stdout).not.toContain("checked as")
   const stated = await run("check", "-f", "chart/app.json", "--kubernetes", "1.40", ...quickly)
-  expect(stated.stdout).toMatch(caveat("1.37", "1.40"))
+  expect(stated.stdout).toMatch(/^inconclusive: Plimsoll does not know Kubernetes 1\.40/m)
 })
 
 it("a loss of data replays, has a scenario, and can be waived", async () => {

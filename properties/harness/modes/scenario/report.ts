@@ -134,6 +134,8 @@ const factsOf = (played: Reported, scenario: Scenario, isVerbose: boolean): Repo
   ]
 }
 
+const noEventsLine = "the Events of an object that kubectl describes with none: Kubernetes may write some"
+
 const reportOf = (played: Reported, scenario: Scenario, isVerbose: boolean): Report => {
   const { found, outcomes, ownFailures = [], seed, wall_ms } = played
   const { application, file, notes, notSimulated, steps } = scenario
@@ -164,6 +166,7 @@ const reportOf = (played: Reported, scenario: Scenario, isVerbose: boolean): Rep
     notChecked: [
       ...accepted.map(({ object, property }) => `${property} on ${object}: the scenario accepts it`),
       ...closedPortLines(outcomes),
+      ...(!played.isReal && outputs.some(({ output }) => /^Events:\s+<none>/m.test(output)) ? [noEventsLine] : []),
       ...new Set([...notSimulated, ...(played.clientNotes?.notSimulated ?? [])])
     ],
     facts: factsOf(played, scenario, isVerbose),

@@ -49,7 +49,8 @@ const skipInGap = ({ account, where, wheres }: Listed): void => {
 }
 
 /** What the readers know about the coverage. It is read at the start of each segment. */
-export type KnownExtent = Pick<Facts, "infersNamespaces" | "namespaces" | "partial" | "unlisted">
+export type KnownExtent = Pick<Facts, "infersNamespaces" | "namespaces" | "partial" | "unlisted"> &
+  Partial<Pick<Facts, "hasTimes">>
 
 export class Segmenter {
   readonly #sink: Sink
@@ -183,8 +184,7 @@ export class Segmenter {
     if (this.#isRunning) {
       this.resources.add(resource)
       this.coverage.begin(resource, this.#at_ms)
-      for (const located of present.values()) this.#emitInitialObservation(resource, located)
-      return
+      return this.#emitLists([...present.values()].map((located) => ({ ...located, resource })))
     }
     const superseded = this.#pendingLists.get(resource)
     if (superseded !== undefined) skipInGap(superseded)
@@ -203,7 +203,11 @@ export class Segmenter {
       this.resources.add(resource)
       return [...objects.values()].map((located) => ({ ...located, resource }))
     })
-    for (const located of all.sort(byAge)) this.#emitInitialObservation(located.resource, located)
+    this.#emitLists(all.sort(byAge))
+  }
+  #emitLists(all: ReadonlyArray<LocatedObject & { readonly resource: string }>): void {
+    for (const { object, resource } of all) this.coverage.noteListed(resource, object.metadata.uid)
+    for (const located of all) this.#emitInitialObservation(located.resource, located)
   }
   #coverageOfSegment(): Coverage {
     const { infersNamespaces, namespaces, partial, unlisted = [] } = this.#known
@@ -212,6 +216,7 @@ export class Segmenter {
     const isFiltered = this.#hasLists && this.#known.infersNamespaces === undefined && namespaces === undefined &&
       listed.length > 0 && !listed.includes("kube-system")
     const coverage = new Coverage({
+      hasTimes: this.#known.hasTimes,
       resources: this.#hasLists ? this.#present.keys() : undefined,
       incomplete: [...partial, ...unlisted, ...this.#incomplete, ...this.#dropped],
       namespaces: isFiltered ? listed : namespaces,

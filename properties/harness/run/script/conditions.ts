@@ -126,10 +126,13 @@ export class Conditions {
       ({ outcome: "ok", unexercised: `step ${number + 1} (${step.type}) asserted nothing: ${why}` })
     if (isUndecided(result)) return unexercised(result.message)
     if (step.optional === true && !matches.hasMatched) return { outcome: "ok" }
+    const { error, ...unmet } = result ?? {}
+    // A field that stays absent until the timeout is what a wait has waited for in vain.
+    if (error === "other" || (error === "absent" && step.type === "expect")) return unexercised(result!.message)
     const doubt = this.#doubtAbout(step, result === undefined)
     if (doubt !== undefined) return unexercised(doubt)
     const timedOut = step.type === "wait" ? " (timed out)" : ""
-    if (result !== undefined) return { outcome: "failed", ...result, message: result.message + timedOut + matches.hint }
+    if (result !== undefined) return { outcome: "failed", ...unmet, message: result.message + timedOut + matches.hint }
     if (matches.hasMatched) return { outcome: "ok" }
     const isSpeltRight = matches.namesOnlyWhatExists || this.#steps.some((other) => confirms(other, step.select))
     return claimsAbsence(step) && isSpeltRight ? { outcome: "ok" } : unexercised(matches.whyUnmatched)

@@ -7,7 +7,7 @@ import {
   isLocalApiService
 } from "#properties/framework/expectations/partial-kinds.ts"
 import { unwrittenFields } from "#model/objects/fields/unwritten.ts"
-import { unwrittenReasonAmong } from "#properties/framework/expectations/event-reasons.ts"
+import { unwrittenEventText } from "#properties/framework/expectations/event-reasons.ts"
 import { allRows } from "#model/objects/fields.ts"
 import type { Gap } from "#model/objects/fields/row.ts"
 import { adviceFor } from "#harness/checks/unmodelled-fields.ts"
@@ -61,12 +61,28 @@ export const omittedKindIn = (command: string): string | undefined => {
   return kind && `kubectl listed no ${kind}. Kubernetes creates some, and a scenario's cluster lacks them`
 }
 
+const printsEvents = (command: string): boolean => /\b(?:describe|events?|ev)\b/.test(command)
+
 /** Says why a real cluster may let the command succeed, and print the texts that it has not printed. */
-export const unwrittenOutputOf = (command: string, missing: ReadonlyArray<string>): string | undefined => {
+export const unwrittenOutputOf = (
+  command: string,
+  missing: ReadonlyArray<string>,
+  output: string
+): string | undefined => {
   const withoutIndexes = (text: string): string => text.replaceAll(/\[[^\]]*\]/g, "")
+  const isExpected = (path: string): boolean =>
+    /(?:-o|--output)[ =]*(?:json|yaml)/.test(command) &&
+    missing.some((text) => text.split(/\W+/).includes(path.split(".").at(-1)!))
   const field = [...unwrittenFields]
     .flatMap(([kind, paths]) => (command.toLowerCase().includes(kind.toLowerCase()) ? paths : []))
-    .find((path) => withoutIndexes(command).includes(withoutIndexes(path)))
+    .find((path) => withoutIndexes(command).includes(withoutIndexes(path)) || isExpected(path))
   if (field !== undefined) return `kubectl asked for ${field}, which Kubernetes writes and Plimsoll does not`
-  return /\b(?:describe|events?|ev)\b/.test(command) ? unwrittenReasonAmong(missing.join(" ").split(/\W+/)) : undefined
+  const doubts = printsEvents(command) ? missing.map((text) => unwrittenEventText(text, output)) : []
+  return doubts.includes(undefined) ? undefined : doubts[0]
 }
+
+/** For a command that has printed all its texts: says why a real cluster may not print that it has no Events. */
+export const absentEventsIn = (command: string, prints: ReadonlyArray<string>): string | undefined =>
+  printsEvents(command) && prints.some((text) => /Events:\s+<none>|^No (?:resources|events) found/.test(text))
+    ? "the step expects no Events, and Plimsoll does not write all that Kubernetes does"
+    : undefined

@@ -6,7 +6,12 @@ import type { Cause } from "#harness/scenario/kubectl/cause.ts"
 import type { End } from "#harness/scenario/kubectl/conversation.ts"
 import { excerptOf } from "#harness/scenario/kubectl/excerpt.ts"
 import type { Invocation } from "#harness/scenario/kubectl/invocation.ts"
-import { omittedKindIn, omittedNameIn, unwrittenOutputOf } from "#harness/scenario/kubectl/omitted-objects.ts"
+import {
+  absentEventsIn,
+  omittedKindIn,
+  omittedNameIn,
+  unwrittenOutputOf
+} from "#harness/scenario/kubectl/omitted-objects.ts"
 import type { PausedRun } from "#harness/scenario/kubectl/paused-run.ts"
 import { awaitedObject } from "#harness/scenario/kubectl/requests.ts"
 import { knownSecrets } from "#harness/secrets/known-secrets.ts"
@@ -43,9 +48,12 @@ export const doubtOf = ({ prints, step }: Invocation, result: Result, isSimulate
   if (cause === "signal") return `kubectl was killed or has crashed: it ended ${describeExit(exit!)}`
   const missing = prints.filter((text) => !output.includes(text))
   if (isOutputCut && missing.length > 0) return 'kubectl printed too much to check "prints"'
+  const absentEvents = isSimulated && missing.length === 0 ? absentEventsIn(step.command, prints) : undefined
+  if (absentEvents !== undefined) return absentEvents
   if (missing.length === 0 && exit?.code === 0 && stdout === "") return omittedKindIn(step.command)
   if (missing.length === 0 && (exit?.code === 0 || cause === "command")) return undefined
-  return omittedNameIn(step.command, missing) ?? (isSimulated ? unwrittenOutputOf(step.command, missing) : undefined)
+  const unwritten = isSimulated ? unwrittenOutputOf(step.command, missing, output) : undefined
+  return omittedNameIn(step.command, missing) ?? unwritten
 }
 
 /** Returns undefined if the command did what its step expects. */

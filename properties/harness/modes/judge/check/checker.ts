@@ -73,6 +73,8 @@ export interface Options {
   readonly agents?: ReadonlyMap<number, string>
   /** True if the objects are as the server sent them. Those of other inputs may have been shortened. */
   readonly isVerbatim?: boolean
+  /** See `MissedRenewals.assumesPauses`. */
+  readonly assumesPauses?: boolean | undefined
   readonly onBatch?: () => void
 }
 
@@ -144,6 +146,7 @@ export class ExternalChecker implements Sink {
     this.#conformance = new Conformance({ charts, ...(given === undefined ? {} : { limits: chartLimits(given) }) })
     this.#monitors = new Monitors(this.#checked.map(({ property }) => property), given,
       { coverage, keepsGoing: true, reportsWaived: true, waived })
+    if (this.#options.assumesPauses === true) this.#monitors.assumePauses()
     this.#hasMalformed = false
     this.#monitors.users.breaches.isByComponent = (event) => this.writers.isByComponent(event)
     this.#restartDeadlines(at_ms)
@@ -446,6 +449,10 @@ export class ExternalChecker implements Sink {
       }
       broken = this.#monitors.violationWithout(property.id, allowed.add(uid), broken.at_ms)
     }
+  }
+
+  get notes(): ReadonlyArray<string> {
+    return [...this.writers.notes, ...this.#monitors.notes]
   }
 
   /** What monitors could not decide, as "id: cause". `metNeeds`: the needs that the input met. */

@@ -19,10 +19,18 @@ export const endsInLoss = (status: any): boolean => typeof status?.code !== "num
 export const isWatchEvent = (value: object): boolean =>
   "type" in value && "object" in value && !("at" in value) && !("resource" in value)
 
+/** The fields of a status that have the time of a past event. Others may be in the future, as an expiry is. */
+const pastTimes: ReadonlySet<string> = new Set(["lastTransitionTime", "lastUpdateTime", "lastHeartbeatTime",
+  "lastProbeTime", "lastScheduleTime", "lastScaleTime", "startTime", "completionTime", "startedAt", "finishedAt"])
+
+const timesIn = (value: unknown): ReadonlyArray<unknown> => typeof value !== "object" || value === null ? []
+  : Object.entries(value).flatMap(([name, part]) => pastTimes.has(name) ? [part] : timesIn(part))
+
 /** The newest timestamp of the object; -Infinity if it has none. */
-export const newestTimestamp_ms = ({ metadata, spec }: any): number => {
+export const newestTimestamp_ms = ({ lastTimestamp, metadata, spec, status }: any): number => {
   const managed = Array.isArray(metadata.managedFields) ? metadata.managedFields : []
-  return [metadata.creationTimestamp, spec?.renewTime, spec?.acquireTime, ...managed.map((entry: any) => entry?.time)]
+  return [metadata.creationTimestamp, spec?.renewTime, spec?.acquireTime, lastTimestamp, ...timesIn(status),
+    ...managed.map((entry: any) => entry?.time)]
     .map((timestamp) => typeof timestamp === "string" ? Date.parse(timestamp) - epoch_ms : NaN)
     .reduce((newest, at_ms) => at_ms > newest ? at_ms : newest, -Infinity)
 }
