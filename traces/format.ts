@@ -18,10 +18,10 @@ import { isEarlyEvent } from "#traces/early-shape.ts"
  * `design.run`. Format 10 added the step `kubectl`, the external input `heal`, a fault step's `atWrite`, and
  * an expectation's `duringFaults` and `assume`, and `nodeLimits.shutsDownAbruptly`.
  * Format 11 added `id`, `assigns` and `recording.subject` to the step `kubectl`, `isRunning` to `broke.reads`, a step's
- * `onNode`, a run's `requested` controllers and `nodeLimits.allowedUnsafeSysctls`. It dropped `broke.property`. All are
- * read.
+ * `onNode`, a run's `requested` controllers and `nodeLimits.allowedUnsafeSysctls`. It dropped `broke.property`.
+ * Format 12 added `selection`, and `patience_ms` to the requests of the step `kubectl`. All are read.
  */
-export const formatVersion = 11
+export const formatVersion = 12
 
 export const Header = Schema.Struct({
   plimsoll: Schema.Literal("trace"),
@@ -35,6 +35,10 @@ export const Header = Schema.Struct({
   why: Schema.String,
   /** The user's module with the property or the design. A reader prints this path, and must never load it. */
   module: Schema.optionalKey(Schema.String),
+  /** The values of --only and --skip, if the command did not check everything. Absent before format 12. */
+  selection: Schema.optionalKey(Schema.Struct({
+    only: Schema.Array(Schema.String), skip: Schema.Array(Schema.String)
+  })),
   /**
    * The command that repeats the run with its external process. The word TRACE in it stands for this file, and SCENARIO
    * for the scenario beside it.
@@ -167,7 +171,7 @@ const readHeader = (text: string | undefined, file: string, inspect: Inspect | u
   if (raw === null || typeof raw !== "object" || raw.plimsoll !== "trace") {
     throw new BadTrace({ message: `${file} is not a Plimsoll trace: line 1 must be a header with "plimsoll":"trace"` })
   }
-  if (![1, 2, 3, 4, 5, 6, 7, 8, 9, 10, formatVersion].includes(raw.format as number)) {
+  if (![1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, formatVersion].includes(raw.format as number)) {
     throw new BadTrace({
       message: `${file} has trace format ${String(raw.format)}; this version reads formats 1 to ${formatVersion}. ` +
         "Use the version of Plimsoll that the header names, or a newer one"

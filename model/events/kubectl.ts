@@ -5,10 +5,14 @@ import { json } from "#model/events/json.ts"
 const optional = Schema.optionalKey
 
 export const KubectlAction = Schema.Union([
-  /** `request` is as in impl/ports/api.ts. `answer` sums up the response, so that a run notices another one. */
+  /**
+   * `request` is as in impl/ports/api.ts. `answer` has words that sum up the response, so that a run notices another
+   * one. A read with `patience_ms` is repeated for that long, until it gets this answer.
+   */
   Schema.Struct({
     request: json<{ readonly verb: string; readonly resource: string }>(),
-    answer: optional(Schema.String)
+    answer: optional(Schema.String),
+    patience_ms: optional(Schema.Number)
   }),
   Schema.Struct({ wait_ms: Schema.Number })
 ])

@@ -42,7 +42,8 @@ const playRuns = async (plan: Plan, options: CheckOptions, context: WorkersConte
   const { onWorkerLost: onLost, signal } = context
   const progress = new CampaignProgress(plan, context)
   const checks = checksOf(plan, choice)
-  const results = new Results(identityOf(plan, checks.checks, inputs !== undefined), plan.resultsDirectory)
+  const destination = plan.resultsDirectory === undefined ? undefined : context
+  const results = new Results(identityOf(plan, checks.checks, inputs !== undefined), destination)
   const playHere = new Player({ ...checks, onProgress: progress.show }).play
   await withWorkers({ name: "campaign", setup: plan, jobs, onLost, playHere }, async (play) => {
     const limits = { jobs, signal, limit_ms: timeLeft_ms(plan, context), endsAt: endsSearch(plan) }

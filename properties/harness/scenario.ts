@@ -1,5 +1,5 @@
 /** Reads a scenario: an application, steps, and what to check. See docs/reference/scenarios.md. */
-import { dirname, resolve } from "node:path"
+import { dirname, join, resolve } from "node:path"
 import { isSteered, type Script, type ScriptObject, type Step } from "#model/events/steps.ts"
 import { builtInResources, isDefinition, locate, noMatches, resourcesFor } from "#model/kinds/catalogue.ts"
 import { applyCommand } from "#harness/manifests/application/apply-command.ts"
@@ -18,7 +18,6 @@ import { allowedBy } from "#harness/manifests/render/allowed.ts"
 import type { ChartOptions } from "#harness/manifests/render/helm.ts"
 import { forApply, type Manifest, objectsIn } from "#harness/manifests/render/manifest.ts"
 import { type ControllerFault, stepProblemOf } from "#harness/scenario/controller-faults.ts"
-import { manifestsDigestOf } from "#harness/scenario/digest.ts"
 import type { AimedStep } from "#harness/scenario/effects.ts"
 import { checkLimits, checkStepCount } from "#harness/scenario/limits.ts"
 import { directoryAt, itemsOf, pathAt } from "#harness/scenario/paths.ts"
@@ -29,6 +28,7 @@ import { restoredIn } from "#harness/manifests/application/objects.ts"
 import { releaseOfDescription, withStatedRelease } from "#harness/manifests/kubernetes-release.ts"
 import { fileOf, type PropertySource } from "#harness/options/property-source.ts"
 import type { SecretTranslation } from "#harness/secrets/translation.ts"
+import { type FileDigest, isEdited } from "#harness/files/digests.ts"
 
 export interface Scenario extends Prepared {
   /** Its name in messages. */
@@ -47,8 +47,6 @@ export interface Scenario extends Prepared {
   readonly oldApply: string | undefined
   /** The steps, with the effects that they must have. */
   readonly aimed: ReadonlyArray<AimedStep>
-  /** True if it is a saved counterexample, and the manifests or the nodes have changed since it was found. */
-  readonly hasChanged: boolean
   /** Why a part of the manifests could not be checked. */
   readonly undecided: ReadonlyArray<string>
   /** That of its release. */
@@ -191,6 +189,13 @@ const checkCombinations = (at: Located, steps: ReadonlyArray<Step>, { checksClus
   }
 }
 
+const refuseStaleCopy = (at: Located, copied: ReadonlyArray<FileDigest> | undefined, directory: string): void => {
+  const edited = copied?.map((one) => ({ ...one, path: join(directory, one.path) })).find(isEdited)
+  if (edited === undefined) return
+  throw badInputAt(at, ["copiedFrom"], `this scenario has a copy of the objects, and ${edited.path} has changed. ` +
+    "Repeat the command that wrote the scenario, or remove this field to play the copy")
+}
+
 const modulesAmong = (files: ReadonlyArray<string>, { properties }: Additions): Scenario["modules"] =>
   [...files.filter((path) => !isExpectationsFile(path)), ...typeof properties === "object" ? [properties] : []]
 
@@ -201,8 +206,9 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
   }
   checkStepCount(childOf(at, "steps"))
   const { accepted, allProperties, cluster: described, controllerFaults, namespace = "default", only, properties,
-    allow, foundWith, helm, helmTimeout = 300, kubernetes, release, requirements = [], seed = 1, set,
+    allow, copiedFrom, helm, helmTimeout = 300, kubernetes, release, requirements = [], seed = 1, set,
     skip } = decodeAt(ScenarioFile, at)
+  refuseStaleCopy(at, copiedFrom, directory)
   const values = itemsOf(childOf(at, "values")).map((item) => pathAt(item, directory))
   const description =
     typeof described === "string" ? readClusterDescription(pathAt(childOf(at, "cluster"), directory)) : described
@@ -250,7 +256,6 @@ export const scenarioAt = (at: Located, directory: string, additions: Additions 
   return {
     ...prepared, notes: [...notes, ...prepared.notes], file: at.file, seed, filter: { only, skip },
     chart, cluster, namespace, controllerFaults, steps, invocations, oldApply: versions?.oldApply,
-    hasChanged: foundWith !== undefined && foundWith !== manifestsDigestOf(prepared.application, steps),
     ...verdictLimitsOf(additions, cluster),
     aimed: steps.map((step, i) => ({ step, mustAffect: childOf(written[i]!.at, "mustAffect").value === true })),
     ...helm === true && !versions && { forHelm: { timeout_ms: helmTimeout * 1000, manifests: first, options } },

@@ -20,6 +20,7 @@ let compacted = 0
 
 if (has("cannot-recover") && data.versions.length > 0) throw new Error("the data is damaged")
 if (has("cluster-data")) data.add("/registry/namespaces/kube-system", "", 2)
+if (optionOf("key") !== undefined) data.add(optionOf("key")!, "", 2)
 
 type Send = (response: object) => void
 

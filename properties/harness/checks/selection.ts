@@ -10,6 +10,8 @@ export interface Filter {
   readonly skip?: ReadonlyArray<string> | undefined
 }
 export interface Choice extends Filter {
+  /** True for the filter of a stored run. It may name properties that are not given now. */
+  readonly isStored?: boolean
   /** The user's properties, checked beside the built-in ones. */
   readonly properties?: ReadonlyArray<Property> | undefined
 }
@@ -24,9 +26,12 @@ export interface Selection {
   readonly isNarrowed: boolean
 }
 
-const matching = (flag: string, pattern: string, ids: ReadonlyArray<string>): ReadonlyArray<string> => {
-  const found = pattern.endsWith("*") ? ids.filter((id) => id.startsWith(pattern.slice(0, -1)))
+const matches = (pattern: string, ids: ReadonlyArray<string>): ReadonlyArray<string> =>
+  pattern.endsWith("*") ? ids.filter((id) => id.startsWith(pattern.slice(0, -1)))
     : ids.filter((id) => id === pattern || id === storedId({ property: pattern }))
+
+const matching = (flag: string, pattern: string, ids: ReadonlyArray<string>): ReadonlyArray<string> => {
+  const found = matches(pattern, ids)
   if (found.length > 0) return found
   const similar = ids.filter((id) => id.includes(pattern.replace("*", ""))).slice(0, 3)
   throw new BadInput({ message: `${flag} ${pattern}: no property or statechart that this command checks has this id` +
@@ -35,7 +40,7 @@ const matching = (flag: string, pattern: string, ids: ReadonlyArray<string>): Re
 
 /** `otherIds` can be selected too. Throws BadInput. */
 export const select = (
-  builtIn: ReadonlyArray<Property>, { only = [], properties = [], skip = [] }: Choice,
+  builtIn: ReadonlyArray<Property>, { isStored = false, only = [], properties = [], skip = [] }: Choice,
   otherIds: ReadonlyArray<string> = []
 ): Selection => {
   const own = properties.map(identified).filter((property) => !builtIn.some(({ make }) => make === property.make))
@@ -43,8 +48,10 @@ export const select = (
   const knownIds = [...Object.keys(charts), ...otherIds, ...all.map(({ id }) => id)]
   const duplicate = own.find(({ id }) => knownIds.indexOf(id) !== knownIds.lastIndexOf(id))
   if (duplicate !== undefined) throw new BadInput({ message: `two properties have the id "${duplicate.id}"` })
-  const ids = new Set(only.length === 0 ? knownIds : only.flatMap((pattern) => matching("--only", pattern, knownIds)))
-  for (const id of skip.flatMap((pattern) => matching("--skip", pattern, knownIds))) ids.delete(id)
-  if (ids.size === 0) throw new BadInput({ message: "--only and --skip leave nothing to check" })
+  const named = (flag: string, patterns: ReadonlyArray<string>): ReadonlyArray<string> =>
+    patterns.flatMap((pattern) => isStored ? matches(pattern, knownIds) : matching(flag, pattern, knownIds))
+  const ids = new Set(only.length === 0 ? knownIds : named("--only", only))
+  for (const id of named("--skip", skip)) ids.delete(id)
+  if (ids.size === 0 && !isStored) throw new BadInput({ message: "--only and --skip leave nothing to check" })
   return { all, own, ids, isNarrowed: only.length + skip.length > 0 }
 }

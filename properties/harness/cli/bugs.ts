@@ -3,6 +3,7 @@ import { availableParallelism } from "node:os"
 import { Effect, Option } from "effect"
 import { Command, Flag } from "effect/cli"
 import { BadInput, ExitWith, readText, writeText } from "#harness/report/outcome.ts"
+import { lazyStopSignal } from "#harness/processes/signals.ts"
 
 const toggle = (name: string, description: string) =>
   Flag.Boolean(name).pipe(Flag.withDescription(`${description} (default: off)`), Flag.withDefault(false))
@@ -75,8 +76,8 @@ const refresh = async (file: string, json: boolean): Promise<void> => {
   console.log(json ? JSON.stringify({ file, isChanged }) : `${file} ${isChanged ? "was updated" : "is up to date"}`)
 }
 
-/** Runs the mode that the flags select. Returns false if a search missed a bug, or a user's property is false. */
-const run = async (given: Given): Promise<boolean> => {
+/** Runs the mode that the flags select. Returns false if a search missed a bug. It may reject with ExitWith. */
+const run = async (given: Given, stop: () => AbortSignal): Promise<boolean> => {
   validate(given)
   const options = {
     ...given, markdown: Option.getOrUndefined(given.markdown), jobs: Option.getOrElse(given.jobs, availableParallelism),
@@ -96,8 +97,10 @@ const run = async (given: Given): Promise<boolean> => {
     if (Option.isSome(given.properties)) {
       const { measureProperties } = await import("#harness/cli/commands/bugs/property-strength.ts")
       const runs = Option.getOrElse(given.runs, () => runsPerBug)
-      return measureProperties(chosen,
-        { ...options, file: given.properties.value, runs, isNamed: options.only !== undefined })
+      const code = await measureProperties(chosen,
+        { ...options, file: given.properties.value, runs, isNamed: options.only !== undefined, stop })
+      if (code !== 0) throw new ExitWith({ code })
+      return true
     }
     if (given.fromOutside) {
       const { measureFromOutside, replaceableBugs } =
@@ -116,6 +119,8 @@ const run = async (given: Given): Promise<boolean> => {
 }
 
 export const bugs = Command.make("bugs", flags, (given) => Effect.gen(function*() {
-  const isComplete = yield* Effect.tryPromise({ try: () => run(given), catch: (error) => error })
+  const stop = yield* lazyStopSignal
+  const isComplete = yield* Effect.tryPromise({ try: () => run(given, stop), catch: (error) => error })
   if (!isComplete) return yield* new ExitWith({ code: 1 })
-})).pipe(Command.withDescription("List the planted bugs, or measure whether random runs or your properties find them"))
+}).pipe(Effect.scoped)).pipe(
+  Command.withDescription("List the planted bugs, or measure whether random runs or your properties find them"))

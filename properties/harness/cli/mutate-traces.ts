@@ -8,7 +8,7 @@ const run = async ({ files: given, ...options }: TeethFlags & { readonly files: 
   atLeast("runs", options.runs, 1)
   atLeast("per-kind", options.perKind, 1)
   const { areRecordings, mutateRecordings } = await import("#harness/cli/commands/mutate-traces/recorded.ts")
-  const files = findFiles(given).map(({ path }) => path).toSorted()
+  const files = findFiles(given, { hasOutput: true }).map(({ path }) => path).toSorted()
   return areRecordings(files) ? mutateRecordings(files, options)
     : (await import("#harness/cli/commands/mutate-traces/traces.ts")).mutateTraces(files, options)
 }

@@ -88,6 +88,7 @@ export const runMode = async (command: ModesOfCommand, request: Request, host: H
   keepContentsInPages(flags["keepContents"] === true)
   const context = {
     ...surroundings,
+    flags,
     out,
     get signal() {
       return stop()

@@ -2,16 +2,19 @@
 import { join } from "node:path"
 import { Command, Flag } from "effect/cli"
 import { handler, json, type Values } from "#harness/cli/commands/flags.ts"
-import { BadInput, version } from "#harness/report/outcome.ts"
+import { BadInput, createDirectory, probeDirectory, version } from "#harness/report/outcome.ts"
 
 const flags = {
   out: Flag.String("out").pipe(Flag.withMetavar("DIR"),
-    Flag.withDescription("Write the files to this directory. Only unedited files of an earlier export are replaced")),
+    Flag.withDescription("Directory for the files (default: plimsoll-spec). Only unedited files of an earlier " +
+      "export are replaced"),
+    Flag.withDefault("plimsoll-spec")),
   json
 }
 
 const run = async ({ json: isJson, out }: Values<typeof flags>): Promise<number> => {
   if (out === "") throw new BadInput({ message: "--out needs a directory" })
+  probeDirectory(out, createDirectory)
   const { indexPath, specFiles, specFormat } = await import("#harness/spec/spec.ts")
   const { writeExport } = await import("#harness/spec/spec-directory.ts")
   const files = specFiles()
@@ -26,4 +29,4 @@ const run = async ({ json: isJson, out }: Values<typeof flags>): Promise<number>
 
 export const spec = Command.make("spec", flags, handler(run)).pipe(
   Command.withDescription("Export the specification as a site, and as JSON Schemas, statecharts and test vectors"),
-  Command.withExamples([{ command: "plimsoll spec --out plimsoll-spec", description: "Write it to plimsoll-spec/" }]))
+  Command.withExamples([{ command: "plimsoll spec --out spec", description: "Write it to spec/" }]))

@@ -5,7 +5,7 @@ import { plural } from "#harness/counts.ts"
 import type { RunInput } from "#harness/generate/run-input.ts"
 import { type Counterexample, sizeOf } from "#harness/counterexample/finding.ts"
 import type { Campaign } from "#harness/search/results.ts"
-import { traceOf } from "#harness/options/checks.ts"
+import { aboutChecks, traceOf } from "#harness/options/checks.ts"
 import type { ModeContext } from "#harness/options/mode.ts"
 import { withTimeLimit } from "#harness/processes/signals.ts"
 import { runYielding, unlessAborted } from "#harness/processes/slices.ts"
@@ -88,7 +88,7 @@ export const savedCounterexampleOf = async (
   const before = sizeOf(failed.input)
   const planted = bug === undefined ? "" : `--bug ${bug} `
   const why = `plimsoll check ${planted}--seed ${summary.seed} found it in ${nameOf(failed)}`
-  const module = campaign.selected?.properties
+  const about = { why, ...aboutChecks(campaign.selected, campaign.selected?.properties), ...(bug && { bug }) }
   const write = (input: RunInput, broken: Broken | undefined, recorder = makeRecorder()): string | undefined => {
     const after = sizeOf(input)
     const shrunk = {
@@ -96,9 +96,7 @@ export const savedCounterexampleOf = async (
       faults: [before.faults, after.faults],
       choices: [before.choices, after.choices]
     } as const
-    return writtenIfPossible(file, () =>
-      writeText(file, traceOf(recorder, input, broken, { why, ...(module && { module }), ...(bug && { bug }), shrunk }))
-    )
+    return writtenIfPossible(file, () => writeText(file, traceOf(recorder, input, broken, { ...about, shrunk })))
   }
 
   // A replay checks the violated property alone, and could otherwise end before that property's deadline.

@@ -262,3 +262,32 @@ describe("files of the early shape", () => {
     expect(stdout).toMatch(/^held: wrote/)
   })
 })
+
+describe.each(["cab877b9", "22656d77"])("a trace of release %s with kubectl steps", (commit) => {
+  const traceOf = (name) => releaseFile(commit, `written/kubectl-${name}.ndjson.gz`)
+  const edited = (name, edit) => {
+    const [header, ...events] = readText(traceOf(name)).split("\n")
+    const file = newTrace()
+    writeFileSync(file, [edit(header).replace(/"simulator":\d+/, '"simulator":0'), ...events].join("\n"))
+    return file
+  }
+
+  it.each([["held", undefined], ["violated", "app.step-succeeds"]])("keeps the verdict %s", async (name, id) => {
+    // Another seed gives other UIDs and another timing, as another simulator may.
+    for (const file of [traceOf(name), ...id ? [edited(name, (text) => text.replace('"seed":1', '"seed":2'))] : []]) {
+      const { status, stdout } = await replayed(file, { json: true })
+      const outcome = JSON.parse(stdout)
+      expect([status, outcome.same ? id : outcome.id]).toEqual([0, id])
+    }
+  })
+  it("loses the failure of a wait if the object no longer has the recorded state", async () => {
+    const { status, stdout } = await replayed(edited("violated", (text) => text.replaceAll("missing/web", "web")))
+    expect([status, stdout]).toEqual([5, expect.stringContaining("does not reproduce the violation")])
+  })
+})
+
+it("a shard of release 0.11.0 cannot show which version of the properties it checked", async () => {
+  const flags = ["--properties", releaseFile("22656d77", "few.expectations.yaml"), "--out", newDirectory()]
+  const { status, stdout } = await inProcess("merge", releaseFile("22656d77", "written/manifests"), ...flags)
+  expect([status, stdout]).toEqual([5, expect.stringContaining("too old to show")])
+})

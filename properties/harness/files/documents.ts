@@ -125,6 +125,10 @@ class Source {
     return `${this.#file}:${this.#line(offset)}`
   }
   #invalid(offset: number, why: string): BadInput {
+    const fence = this.#text.startsWith("```", offset) ? offset : this.#text.search(/^(?:```|~~~)/m)
+    if (fence >= 0) {
+      return new BadInput({ message: `${this.#where(fence)}: this is the fence of a Markdown code block; remove it` })
+    }
     const action = /^[ \t]*(?:- +)?(?:[\w./-]+: +[^\s"'#]*)?\{\{-? *(?:\.[A-Z]|\/\*|[a-z]\w* )/m.exec(this.#text)
     return new BadInput({
       message: action === null ? `${this.#where(offset)}: invalid YAML: ${why}${this.#hint()}`

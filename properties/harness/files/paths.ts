@@ -3,6 +3,7 @@ import { existsSync, realpathSync, statSync } from "node:fs"
 import { isAbsolute, join, sep } from "node:path"
 import { globSync, isDynamicPattern } from "tinyglobby"
 import { BadInput } from "#harness/files/bad-input.ts"
+import { ownOutputBelow } from "#harness/files/own-output.ts"
 
 export interface FoundFile {
   readonly path: string
@@ -14,20 +15,36 @@ export interface FoundFile {
 const sortNaturally = (paths: ReadonlyArray<string>): ReadonlyArray<string> =>
   paths.toSorted(new Intl.Collator("en", { numeric: true }).compare)
 
-const expand = (argument: string, inDirectory: string): ReadonlyArray<FoundFile> => {
+export interface FindOptions {
+  /** The files that a directory stands for (default: all). */
+  readonly inDirectory?: string
+  /** If true, Plimsoll's own output is found too. */
+  readonly hasOutput?: boolean
+}
+
+export const filesBelow = (directory: string, options: FindOptions): ReadonlyArray<string> => {
+  const { hasOutput = false, inDirectory = "**" } = options
+  const found = sortNaturally(globSync(inDirectory, { cwd: directory, ignore: "**/node_modules/**" }))
+  const isOutput = ownOutputBelow(directory)
+  return found.map((path) => join(directory, path)).filter((path) => hasOutput || !isOutput(path))
+}
+
+const expand = (argument: string, options: FindOptions): ReadonlyArray<FoundFile> => {
   const exists = argument !== "-" && existsSync(argument)
   if (exists && statSync(argument).isDirectory()) {
-    const found = sortNaturally(globSync(inDirectory, { cwd: argument }))
+    const found = filesBelow(argument, options)
     if (found.length === 0) {
-      const matching = inDirectory === "**" ? "" : ` that matches ${inDirectory}`
+      const matching = options.inDirectory === undefined ? "" : ` that matches ${options.inDirectory}`
       throw new BadInput({ message: `the directory ${argument} has no file${matching}` })
     }
-    return found.map((path) => ({ path: join(argument, path), isInDirectory: true }))
+    return found.map((path) => ({ path, isInDirectory: true }))
   }
   const pattern = process.platform === "win32" ? argument.replaceAll("\\", "/") : argument
   // A missing file is reported when it is opened.
   if (exists || argument === "" || !isDynamicPattern(pattern)) return [{ path: argument, isInDirectory: false }]
-  const found = sortNaturally(globSync(pattern, { absolute: isAbsolute(argument), expandDirectories: false }))
+  const all = sortNaturally(globSync(pattern, { absolute: isAbsolute(argument), expandDirectories: false }))
+  const isOutput = ownOutputBelow(pattern.replace(/[^/]*[*?[{(].*$/, "") || ".")
+  const found = all.filter((path) => options.hasOutput === true || !isOutput(path))
   if (found.length === 0) throw new BadInput({ message: `no file matches ${argument}` })
   return found.map((path) => ({ path, isInDirectory: false }))
 }
@@ -42,11 +59,11 @@ export const identityOf = (path: string): string => {
 
 /**
  * The files that the arguments name, each once, in the order of the arguments. A directory stands for the files below
- * it that match `inDirectory`, without hidden ones.
+ * it, without hidden ones, those in node_modules, and Plimsoll's own output.
  */
-export const findFiles = (args: ReadonlyArray<string>, inDirectory = "**"): ReadonlyArray<FoundFile> => {
+export const findFiles = (args: ReadonlyArray<string>, options: FindOptions = {}): ReadonlyArray<FoundFile> => {
   const files = new Map<string, FoundFile>()
-  for (const file of args.flatMap((one) => expand(one, inDirectory))) {
+  for (const file of args.flatMap((one) => expand(one, options))) {
     const identity = identityOf(file.path)
     if (!files.has(identity)) files.set(identity, file)
   }

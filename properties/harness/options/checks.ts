@@ -10,7 +10,7 @@ import { formatVersion, type Header } from "#traces/format.ts"
 import { make as makeRecorder, type Recorder } from "#traces/recorder.ts"
 import { BadInput, version } from "#harness/report/outcome.ts"
 import { simulatorVersion } from "#harness/run/simulator-version.ts"
-import { type Choice, select, type Selection } from "#harness/checks/selection.ts"
+import { type Choice, type Filter, select, type Selection } from "#harness/checks/selection.ts"
 
 export interface Judging {
   readonly coverage: Coverage
@@ -38,7 +38,23 @@ export const judging = (parts?: Options["parts"], choice: Choice = {}): Judging 
     properties: all.filter(({ id }) => ids.has(id)), waitsFor, judge, ...(parts === undefined ? {} : { parts }) } }
 }
 
-export type About = Pick<Header, "bug" | "isInputOnly" | "module" | "repeat" | "shrunk" | "source" | "why">
+export type About =
+  Pick<Header, "bug" | "isInputOnly" | "module" | "repeat" | "selection" | "shrunk" | "source" | "why">
+
+/** What a trace says about the checks of its run. `module` is the file of --properties. */
+export const aboutChecks = (
+  { only = [], skip = [] }: Filter = {}, module?: string
+): Pick<About, "module" | "selection"> => {
+  const split = (ids: ReadonlyArray<string>): ReadonlyArray<string> => ids.flatMap((one) => one.split(","))
+  return {
+    ...(module && { module }),
+    ...(only.length + skip.length > 0 && { selection: { only: split(only), skip: split(skip) } })
+  }
+}
+
+/** The checks of a stored run, with those of the given properties that it selects. */
+export const storedChoice = ({ selection }: Pick<About, "selection">, given: Choice = {}): Choice =>
+  ({ ...given, ...selection, isStored: true })
 
 export interface Recorded {
   readonly text: string

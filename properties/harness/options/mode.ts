@@ -63,6 +63,8 @@ export const defaulted = <Value extends string | number>(
 ): FlagSpec<Value> => ({ ...spec, default: value })
 
 export interface ModeContext {
+  /** The values of all flags of the mode, for the files that record what their command checked. */
+  readonly flags?: Readonly<Record<string, FlagValue>>
   readonly out: OutputDirectory
   /**
    * Aborted when the user stops the command. The mode then reports what it has. Until a mode first reads this field, a

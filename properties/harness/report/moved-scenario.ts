@@ -12,6 +12,8 @@ export const movedScenarioText = (text: string, back: string): string => {
     // Alone, it is a commit.
     return key === "from" ? [] : [node]
   })
+  const copied = document.get("copiedFrom")
+  if (isSeq(copied)) paths.push(...copied.items.filter(isMap).map((digest) => digest.get("path", true)))
   const all = [...paths, ...(isMap(sources) ? sources.items.map(({ value }) => value) : [])]
   for (const item of document.has("directory") ? [document.get("directory", true)] : all) {
     if (isScalar(item) && typeof item.value === "string" && !isAbsolute(item.value))

@@ -8,11 +8,12 @@ import { basename, dirname, join, resolve } from "node:path"
 import { describeFileError } from "#harness/files/bad-input.ts"
 import { libraryCall } from "#harness/processes/library-call.ts"
 import { BadInput, fileNameOf } from "#harness/report/outcome.ts"
-import { addWrittenFiles, hashOf, readWrittenFiles, type WrittenFile } from "#harness/report/written-files.ts"
+import { addWrittenFiles, hashOf, readWrittenFiles, type WrittenFile } from "#harness/files/written-files.ts"
 import { movedScenarioText } from "#harness/report/moved-scenario.ts"
 import { ReservedNames } from "#harness/report/reserved-names.ts"
 import type { RunInput } from "#harness/generate/run-input.ts"
 import { storableInput } from "#harness/run/input-stand-ins.ts"
+import { headOf } from "#harness/report/destinations.ts"
 
 const scenarioExtension = ".scenario.yaml"
 const extensions = [".ndjson", ".html", ".log", ".out", scenarioExtension]
@@ -93,6 +94,17 @@ export class OutputDirectory {
       profile: `${base}.out`,
       scenario: base + scenarioExtension
     }
+  }
+
+  /** A free path for the results of a campaign. Those of a killed campaign are in no list, and move to earlier/ too. */
+  resultsFile(stem: string): string {
+    const name = `${stem}.ndjson`
+    const file = join(this.path, name)
+    const isUnlisted = !this.#earlier.has(name) && this.#reserved.reserve(stem) && existsSync(file)
+    if (isUnlisted && headOf(file).startsWith('{"plimsoll":"results"')) {
+      this.#earlier.set(name, { name, owner: this.#owner, sha256: hashOf(file)! })
+    }
+    return this.pathsFor(stem).trace
   }
 
   /** A free path for the directory that reproduces a trace of `pathsFor` on a real cluster. */

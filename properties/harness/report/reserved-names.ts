@@ -7,7 +7,7 @@ import { appendFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
 import { Option, Schema } from "effect"
 import { errorCode } from "#harness/files/bad-input.ts"
-import { listedLines, listName } from "#harness/report/written-files.ts"
+import { listedLines, listName } from "#harness/files/written-files.ts"
 import { createOutDirectory } from "#harness/report/outcome.ts"
 
 /** An entry without a stem ends all reservations of its command. */

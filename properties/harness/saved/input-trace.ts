@@ -6,7 +6,7 @@ import { deadline_max_ms, healedLimit_ms } from "#harness/checks/users/rounds.ts
 import { warn } from "#harness/report/output-directory.ts"
 import { scriptChecks } from "#harness/options/script-checks.ts"
 import type { RunInput } from "#harness/generate/run-input.ts"
-import { headerOf } from "#harness/options/checks.ts"
+import { aboutChecks, headerOf, storedChoice } from "#harness/options/checks.ts"
 import { runInputOf, type StoredTrace } from "#harness/saved/stored.ts"
 import { runBlocking, type Sliced } from "#harness/processes/slices.ts"
 import { BadInput, nameOf } from "#harness/files/bad-input.ts"
@@ -14,6 +14,7 @@ import { type Options, Run, slicedRun } from "#harness/run.ts"
 import { simulatorVersion } from "#harness/run/simulator-version.ts"
 import { pinned } from "#harness/shrink/counterexample.ts"
 import { encodeFooter, encodeHeader, encodeLine, type Header, omitsEvents } from "#traces/format.ts"
+import { forAnotherSimulator } from "#harness/saved/kubectl-requests.ts"
 
 interface Computed {
   readonly header: Header
@@ -82,23 +83,27 @@ export function* originalEvents(
 
 export function* computeEvents(stored: Header, file: string, signal?: AbortSignal): Sliced<Computed> {
   const { isInputOnly, omittedEvents: _, ...header } = stored
-  const input = runInputOf(header.input, file)
-  if (input.script === undefined) throw new BadInput({ message: `${file} has neither events nor a script` })
-  const original = stored.omittedEvents && (yield* originalEvents(stored, input, signal))
+  const given = runInputOf(header.input, file)
+  if (given.script === undefined) throw new BadInput({ message: `${file} has neither events nor a script` })
+  const original = stored.omittedEvents && (yield* originalEvents(stored, given, signal))
   if (original !== undefined) return { header, text: original }
 
+  const input = header.simulator === simulatorVersion ? given : forAnotherSimulator(given, [])
   const text: Array<string> = []
   const record = (line: Line): void => void text.push(encodeLine(line))
-  const { broken } = yield* slicedRun(input, { ...scriptChecks(input.script), record }, signal)
+  const checks = scriptChecks(given.script, storedChoice(header))
+  const about = aboutChecks(header.selection, header.module)
+  const { broken } = yield* slicedRun(input, { ...checks, record }, signal)
   if (signal?.aborted === true) return { header, text: [] }
-  if (isInputOnly === true) return { header: headerOf(input, broken, { why: header.why }), text }
+  if (isInputOnly === true) return { header: headerOf(input, broken, { why: header.why, ...about }), text }
   const cause =
     header.simulator === simulatorVersion
       ? "the input was edited"
       : `simulator version ${header.simulator} wrote the input, and version ${simulatorVersion} computed the events`
   const note = `${cause}, so the events differ from those of the original run`
   const why = `${header.why}; ${note}`
-  return { header: headerOf(broken === undefined ? input : pinned(input, broken), broken, { why }), text, note }
+  const played = broken === undefined ? input : pinned(input, broken)
+  return { header: headerOf(played, broken, { why, ...about }), text, note }
 }
 
 /** Computes the events of a trace that omits them, and warns if they are not the original ones. Throws BadInput. */

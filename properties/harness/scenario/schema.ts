@@ -12,6 +12,7 @@ import { Accepted, requirementNames, type Step, Turn } from "#model/events/steps
 import { ClusterDescription, Release, Quantity } from "#harness/manifests/cluster-description/schema.ts"
 import { ControllerFault } from "#harness/scenario/controller-faults.ts"
 import { HelmCommand, HelmRelease } from "#model/events/helm.ts"
+import { FileDigest } from "#harness/files/digests.ts"
 
 const optional = Schema.optionalKey
 const described = <S extends Schema.Top>(description: string, schema: S) => schema.annotate({ description })
@@ -123,6 +124,8 @@ export const Settings = Schema.Struct({
   namespace: optional(described("The namespace of objects that name none (default: default)", Text)),
   manifests: optional(described(
     "Applied before the first step: paths relative to this file, or objects. Or the paths of a snapshot", Sources)),
+  copiedFrom: optional(described("The files that a saved scenario has copied. It is refused once one is edited",
+    Schema.Array(FileDigest))),
   covers: optional(described("What a snapshot was asked for, as with --covers", Texts)),
   gitops: optional(described("Follow the releases of Flux, Argo CD or helmfile that the manifests declare",
     Schema.Struct({
@@ -153,7 +156,7 @@ export const Settings = Schema.Struct({
     Schema.Array(Accepted))),
   controllerFaults: optional(described("For `check -f FILE -- COMMAND`: inject these faults, and enumerate none",
     Schema.Array(ControllerFault))),
-  foundWith: optional(described("The digest of the manifests and nodes with which a steered order was found", Text)),
+  foundWith: optional(described("Has no effect. Releases up to 0.11.0 wrote it", Text)),
   seed: optional(described("Determines the timing (default: 1)", Schema.Int))
 })
 

@@ -28,12 +28,12 @@ import { shownUrl } from "#harness/manifests/gitops/sources.ts"
 import type { ReleaseCounts } from "#harness/manifests/release-report.ts"
 import type { ChartOptions } from "#harness/manifests/render/helm.ts"
 import { type Manifest, originOf } from "#harness/manifests/render/manifest.ts"
-import { manifestsDigestOf } from "#harness/scenario/digest.ts"
 import type { ControllerFault } from "#harness/scenario/controller-faults.ts"
 import type { AimedStep } from "#harness/scenario/effects.ts"
 import { findKind, namespacesOf } from "#harness/scenario/names.ts"
 import { forms } from "#harness/scenario/schema.ts"
-import { knownSecrets } from "#harness/secrets/known-secrets.ts"
+import { digestsOf } from "#harness/files/digests.ts"
+import { storableSettings } from "#harness/scenario/secret-settings.ts"
 import { fileOf, type PropertySource } from "#harness/options/property-source.ts"
 
 /** "1m30s". */
@@ -152,6 +152,8 @@ export interface Origin {
   readonly releases?: ReleaseCounts | undefined
   /** The old version, if the run begins with it: a commit, or paths. */
   readonly from?: string | ReadonlyArray<string> | undefined
+  /** The paths whose objects the scenario contains, because it cannot refer to them. */
+  readonly copied?: ReadonlyArray<string>
 }
 export interface Counterexample {
   readonly broken: { readonly id: string; readonly says: string }
@@ -200,16 +202,22 @@ export const documentText = (
   ].join("\n")
 }
 
-/** True if --set has the value of a Secret, or if a pipe gave releases, or a chart whose hooks need the other files. */
-const needsObjects = ({ flags: { filename, hasReleases = false, set = [] }, manifests }: Origin): boolean =>
-  (hasReleases && filename.some(isStream)) ||
-  set.some((pair) => knownSecrets.mask(pair) !== pair) ||
-  (filename.includes("-") && withPreexisting(manifests) !== manifests)
+/** True if --set cannot be stored, or if a pipe gave releases, or a chart whose hooks need the other files. */
+const needsObjects = ({ flags, manifests }: Origin): boolean => {
+  const { filename, hasReleases = false } = flags
+  return (
+    (hasReleases && filename.some(isStream)) ||
+    (filename.includes("-") && withPreexisting(manifests) !== manifests) ||
+    storableSettings({ ...flags, filename: filename.filter((path) => !isStream(path)) }) === undefined
+  )
+}
 
 /** What the scenario of a finding deploys. `old` is present if its run begins with the old version. */
 export const originFor = (current: Origin, old: Origin | undefined): Origin => {
   if (old === undefined) return current
-  if (old.from === undefined || needsObjects(current) || current.flags.filename.some(isStream)) return inlined(old)
+  if (old.from === undefined || needsObjects(current) || current.flags.filename.some(isStream)) {
+    return inlined({ ...old, copied: [...current.flags.filename, ...(current.flags.values ?? [])] })
+  }
   const objects = [...old.application.objects, ...current.application.objects]
   return { ...current, from: old.from, application: { objects } }
 }
@@ -243,7 +251,9 @@ export const scenarioText = (file: string, found: Counterexample, given: Origin)
   const origin = needsObjects(given) ? inlined(given) : given
   const { application, cluster, flags, from, manifests } = origin
   const fromHere = (path: string): string => pathFrom(file, path)
-  const { allProperties, filename, namespace, release, set = [], skip, values = [] } = flags
+  const { allProperties, filename, namespace, release, skip, values = [] } = flags
+  const set = storableSettings(flags)!
+  const copied = digestsOf(origin.copied ?? []).map((digest) => ({ ...digest, path: fromHere(digest.path) }))
   const properties = fileOf(flags.properties)
   const ofWaits = found.steps.some(({ type }) => type === "wait") ? ["app.step-succeeds"] : []
   const only = found.isSwept === true ? [broken.id, ...ofWaits] : flags.only
@@ -256,6 +266,7 @@ export const scenarioText = (file: string, found: Counterexample, given: Origin)
         ? [fromHere(path)]
         : manifests.filter((one) => one.file === nameOf(path)).map(({ object }) => object)
     ),
+    ...(copied.length > 0 && { copiedFrom: copied }),
     gitops: flags.hasReleases === true ? gitOpsFields(file, origin) : undefined,
     from: typeof from === "object" ? from.map(fromHere) : from,
     allow: flags.allow,
@@ -271,7 +282,6 @@ export const scenarioText = (file: string, found: Counterexample, given: Origin)
     ...(only.length > 0 && { only }),
     ...(skip.length > 0 && { skip }),
     ...(accepted.length > 0 && { accepted }),
-    ...(isSteered(found.steps) && { foundWith: manifestsDigestOf(application, found.steps) }),
     seed,
     steps: writtenSteps(found, origin)
   })
@@ -282,6 +292,7 @@ const inlined = ({ flags, manifests, ...origin }: Origin): Origin => ({
   ...origin,
   flags: { ...flags, filename: ["-"], values: [], set: [], release: undefined, hasReleases: false },
   from: undefined,
+  copied: [...flags.filename, ...(flags.values ?? []), ...(origin.copied ?? [])],
   manifests: withPreexisting(manifests).map((manifest) => ({ ...manifest, file: nameOf("-") }))
 })
 

@@ -1,16 +1,16 @@
-/** Adds up the runs of a search as they end. With a directory, it also writes them to a file that `merge` reads. */
+/** Adds up the runs of a search as they end. With a destination, it also writes them to a file that `merge` reads. */
 import { type CaseCounts, Cases } from "#harness/checks/cases.ts"
 import { addedCoverage, type CoverageCounts } from "#harness/checks/conformance/coverage.ts"
 import type { SweepTotals } from "#harness/report/sweep-totals.ts"
 import { type RunsByTarget, TargetCounts } from "#harness/search/campaign/target-counts.ts"
-import { ResultsFile } from "#harness/search/results/file.ts"
+import { type Destination, ResultsFile } from "#harness/search/results/file.ts"
 import type { Identity } from "#harness/search/results/format.ts"
 import type { SearchTotals } from "#harness/search/results/search-totals.ts"
-import type { ShardReports } from "#harness/search/results/shard-report.ts"
+import type { ShardReport, ShardReports } from "#harness/search/results/shard-report.ts"
 import { type Ran, type Summary, Tally } from "#harness/search/tally.ts"
 import type { Finished } from "#harness/search/trial.ts"
 
-export interface Campaign extends Pick<Identity, "about" | "bug" | "kubernetes" | "selected"> {
+export interface Campaign extends Pick<Identity, "about" | "basis" | "bug" | "kubernetes" | "selected"> {
   readonly summary: Summary
   readonly coverage: ReadonlyArray<CoverageCounts>
   /** Undefined for results of a format that has no premise counts. */
@@ -22,6 +22,8 @@ export interface Campaign extends Pick<Identity, "about" | "bug" | "kubernetes" 
   readonly sweep?: SweepTotals | undefined
   /** For shards that store their reports in place of their runs. */
   readonly shards?: ShardReports | undefined
+  /** For shards of `check -f`: what each has reported, with the waivers that it had. */
+  readonly findings?: ShardReports["findings"] | undefined
   /** True if the runs are of a user's manifests. */
   readonly isOfManifests?: boolean
   /** True if the runs may be those of another simulator version, so that their failures may not reproduce. */
@@ -43,9 +45,9 @@ export class Results {
   #runs = 0
   #totalsWrittenAt_ms = performance.now()
 
-  constructor(identity: Identity, directory?: string) {
+  constructor(identity: Identity, destination?: Destination) {
     this.#identity = identity
-    this.#file = directory === undefined ? undefined : new ResultsFile(directory, identity)
+    this.#file = destination && new ResultsFile(destination, identity)
     this.#tally = new Tally({ ...identity, isFocused: identity.about !== undefined })
   }
 
@@ -67,6 +69,10 @@ export class Results {
   addSweep(sweep: SweepTotals): void {
     this.#sweep = sweep
     this.#file?.write({ sweep })
+  }
+
+  addReport(report: ShardReport): void {
+    this.#file?.write({ report })
   }
 
   /** Records why the verdict cannot be *held*, such as a run that did not finish. */

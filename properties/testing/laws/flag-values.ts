@@ -65,7 +65,7 @@ const values: Readonly<Record<string, Values>> = {
     }),
   only: ({ application, claim }) => {
     const own = claim === undefined ? [] : [propertiesOf(claim, "Deployment").id]
-    const ids = [...own, application === undefined ? "cluster.*" : "app.*"]
+    const ids = [...own, ...(application === undefined ? ["cluster.*"] : ["app.*", "app.step-succeeds"])]
     return fc.constantFrom(...ids).map((id) => ({ value: [id] }))
   },
   skip: ({ application }) => fc.constant({ value: [application === undefined ? "kubelet.*" : "app.drain-finishes"] }),

@@ -29,9 +29,11 @@ import { BadInput } from "#harness/files/bad-input.ts"
 import { knownSecrets } from "#harness/secrets/known-secrets.ts"
 import { replaceSecretValues } from "#harness/secrets/values.ts"
 import { hidden } from "#properties/framework/expectations/secrets.ts"
-import type { Recorded } from "#harness/options/checks.ts"
+import { type Recorded, storedChoice } from "#harness/options/checks.ts"
 import { pinned } from "#harness/shrink/counterexample.ts"
 import { storableInput } from "#harness/run/input-stand-ins.ts"
+import { select } from "#harness/checks/selection.ts"
+import { forAnotherSimulator } from "#harness/saved/kubectl-requests.ts"
 
 /** With its property alone, the run of a planted bug may end before the deadline. The trace then pins its end. */
 const rerunBug = (source: Source, expected: Violation, flags: ReplayFlags): Recorded => {
@@ -81,6 +83,10 @@ const writerOf = ({ simulator, version }: Header): string =>
 const isOfUsersProperty = ({ broke }: StoredTrace["header"], { choice }: ReplayFlags): boolean =>
   broke !== undefined && (choice?.properties ?? []).some((property) => identified(property).id === propertyOf(broke))
 
+/** True if --properties may give a run that held another verdict. */
+const addsChecks = ({ broke }: StoredTrace["header"], { choice }: ReplayFlags): boolean =>
+  broke === undefined && choice?.properties !== undefined
+
 /** `hasSameEvents`: the simulator has computed the same run, so only a check can have changed. */
 const compareVerdicts = (
   { header, text }: StoredTrace, first: RunResult, outcome: object, hasSameEvents: boolean, flags: ReplayFlags
@@ -102,7 +108,7 @@ const compareVerdicts = (
 const compareDigests = (trace: StoredTrace, flags: ReplayFlags): number => {
   const { header } = trace
   const same = runBlocking(originalEvents(header, runInputOf(header.input, flags.file))) !== undefined
-  if (same ? isOfUsersProperty(header, flags) : header.simulator !== simulatorVersion) {
+  if (same ? isOfUsersProperty(header, flags) || addsChecks(header, flags) : header.simulator !== simulatorVersion) {
     const { result } = rerun(header, header.broke, flags)
     if (!same || !isSameViolation(result.broken, header.broke)) {
       return compareVerdicts(trace, result, { same }, same, flags)
@@ -163,6 +169,14 @@ const compareEvents = (trace: StoredTrace, flags: ReplayFlags): number => {
   const outcome = withoutSecrets(compare(trace, () => text.split("\n").slice(1, -2)))
   const isOfUser = isOfUsersProperty(header, flags)
   const recurs = result.all.find((broken) => isSameViolation(broken, header.broke))
+  // Unless a violation ends a run, its checks decide its length. The replay may have others, or lack the user's.
+  if (header.broke === undefined || (recurs !== undefined && "external" in Object(header.input))) {
+    const events = outcome.same ? outcome : compareUnchecked(trace, flags)
+    if (events.same && addsChecks(header, flags) && result.verdict !== "held") {
+      return compareVerdicts(trace, result, events, true, flags)
+    }
+    if (events.same && !outcome.same) return reportBytes(events, flags, recurs)
+  }
   if (outcome.same && (!isOfUser || recurs !== undefined)) {
     if (isOfUser && !flags.json) console.log(row("Replayed", outcomeText(recurs), masked(messageOf(recurs!))))
     return reportBytes(outcome, flags, isOfUser ? undefined : recurs)
@@ -209,11 +223,31 @@ const repetitionRows = ({ repeat, source }: StoredTrace["header"], file: string)
   return [row("Repeat", `${change} This tests the new one:`, commandText(["run", scenario], {}))]
 }
 
-const replayStored = (stored: StoredTrace | SavedInput, flags: ReplayFlags): number => {
+/** Names the properties of --properties that the trace's command did not select. */
+const unselectedRows = (header: StoredTrace["header"], flags: ReplayFlags): ReadonlyArray<string> => {
+  if (header.selection === undefined) return []
+  const { ids, own } = select([], storedChoice(header, flags.choice))
+  const others = own.map(({ id }) => id).filter((id) => !ids.has(id))
+  if (others.length === 0) return []
+  return [row("Not checked", `${others.join(", ")}: not selected when the trace was written`)]
+}
+
+/** If this simulator computes other events, it cannot send the requests of kubectl as they were recorded. */
+const playable = (stored: StoredTrace | SavedInput, flags: ReplayFlags): StoredTrace | SavedInput => {
+  if (!("header" in stored) || stored.header.simulator === simulatorVersion) return stored
+  const { header, lines } = stored
+  const given = runInputOf(header.input, flags.file)
+  const input = forAnotherSimulator(given, lines)
+  if (input === given || (lines.length > 0 && compareUnchecked(stored, flags).same)) return stored
+  return { ...stored, header: { ...header, input } }
+}
+
+const replayStored = (given: StoredTrace | SavedInput, flags: ReplayFlags): number => {
+  const stored = playable(given, flags)
   if (flags.to !== undefined) return writeTrace(stored, flags, flags.to)
   if (!("header" in stored)) return runInput(stored, stored.bug === undefined ? undefined : stored.broke, flags)
   const { header } = stored
-  for (const text of repetitionRows(header, flags.file)) console.error(text)
+  for (const text of [...repetitionRows(header, flags.file), ...unselectedRows(header, flags)]) console.error(text)
   if (header.omittedEvents !== undefined) return compareDigests(stored, flags)
   if (stored.text.length === 0 && header.input !== undefined) return runInput(header, header.broke, flags)
   return replaysWithoutProperty(stored, flags) ? 0 : compareEvents(stored, flags)

@@ -32,6 +32,7 @@ import { manifestsIfAny } from "#harness/manifests/render/directory.ts"
 import { isChart } from "#harness/manifests/render/helm.ts"
 import { kustomizationIn } from "#harness/manifests/render/kustomize-needs.ts"
 import { forApply, type Manifest } from "#harness/manifests/render/manifest.ts"
+import { ownOutputBelow } from "#harness/files/own-output.ts"
 
 interface Place {
   readonly root: string
@@ -132,10 +133,12 @@ const directoryManifests = ({ context, declaration, source }: Rendering, { path,
   const [include, exclude] = ["include", "exclude"].map((key) => textAt(source, `directory.${key}`))
   const included = include === undefined ? undefined : matching(include)
   const excluded = exclude === undefined ? [] : matching(exclude)
+  const isOutput = ownOutputBelow(directory)
   const files = find(`${fieldOf(source, "directory.recurse") === true ? "**/" : ""}*.{yaml,yml,json,jsonnet}`)
     .filter((file) => (included?.includes(file) ?? true) && !excluded.includes(file))
     .toSorted()
     .map((file) => join(directory, file))
+    .filter((file) => !isOutput(file))
   files.forEach(context.claim)
   const jsonnet = {
     settings: fieldOf(source, "directory.jsonnet"),

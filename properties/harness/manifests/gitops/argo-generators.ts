@@ -16,6 +16,7 @@ import { type Context, listAt, merged, textAt } from "#harness/manifests/gitops/
 import { gitRoot } from "#harness/manifests/gitops/git-root.ts"
 import { checkFields } from "#harness/manifests/gitops/unknown-fields.ts"
 import type { Manifest } from "#harness/manifests/render/manifest.ts"
+import { ownOutputBelow } from "#harness/files/own-output.ts"
 
 type Sets = ReadonlyArray<ParameterSet>
 
@@ -70,8 +71,9 @@ const gitSets = (git: unknown, { context, declaration }: Generating): Sets => {
       path.replace(/\/$/, "")
     )
   const excluded = find(true)
+  const isOutput = ownOutputBelow(cwd)
   const paths = find(false)
-    .filter((path) => !excluded.includes(path) && !path.startsWith(".."))
+    .filter((path) => !excluded.includes(path) && !path.startsWith("..") && !isOutput(join(cwd, path)))
     .toSorted()
   if (!isOfFiles) return paths.map((path) => pathParameters(git, path))
   return paths.flatMap((path) =>

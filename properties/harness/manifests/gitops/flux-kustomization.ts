@@ -35,6 +35,7 @@ import { type Variables, withVariables } from "#harness/manifests/gitops/substit
 import { manifestsIfAny } from "#harness/manifests/render/directory.ts"
 import { type Fields, kustomizationAt, kustomizationIn } from "#harness/manifests/render/kustomize-needs.ts"
 import { forApply, type Manifest } from "#harness/manifests/render/manifest.ts"
+import { ownOutputBelow } from "#harness/files/own-output.ts"
 
 const holdsManifests = (path: string): boolean => {
   if (manifestsIfAny(path) !== undefined) return true
@@ -43,17 +44,21 @@ const holdsManifests = (path: string): boolean => {
 }
 
 /** What Flux lists in the kustomization that it generates for a directory without one. Source: scanManifests. */
-const resourcesIn = (directory: string, source: LocalPath): ReadonlyArray<string> =>
+const resourcesIn = (
+  directory: string,
+  source: LocalPath,
+  isOutput = ownOutputBelow(directory)
+): ReadonlyArray<string> =>
   readdirSync(directory, { withFileTypes: true })
     // These are in the work tree only.
-    .filter(({ name }) => !/^(?:\.git|node_modules|plimsoll-out)$/.test(name))
+    .filter(({ name }) => !/^(?:\.git|node_modules|plimsoll-out)$/.test(name) && !isOutput(join(directory, name)))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1))
     .flatMap((entry) => {
       const path = join(directory, entry.name)
       if (!entry.isDirectory())
         return /\.ya?ml$/.test(path) && !source.isIgnored(path) && holdsManifests(path) ? path : []
       const own = kustomizationIn(path)
-      return own === undefined || source.isIgnored(own) ? resourcesIn(path, source) : path
+      return own === undefined || source.isIgnored(own) ? resourcesIn(path, source, isOutput) : path
     })
 
 /** An entry changes the one of the same name. Its tag and its digest are replaced together. */

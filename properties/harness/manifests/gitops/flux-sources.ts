@@ -14,6 +14,7 @@ import { inSource, mappedPath, type Source, unmapped } from "#harness/manifests/
 import type { Variables } from "#harness/manifests/gitops/substitution.ts"
 import { checkFields } from "#harness/manifests/gitops/unknown-fields.ts"
 import type { Manifest } from "#harness/manifests/render/manifest.ts"
+import { ownOutputBelow } from "#harness/files/own-output.ts"
 
 export const namespaceOf = ({ object }: Manifest): string => object.metadata.namespace || "default"
 
@@ -67,7 +68,9 @@ const copyToArtifact = (rule: unknown, generator: Manifest, artifact: string, co
   let dropped = from.endsWith("/**") ? base : "."
   if (base === from) dropped = posix.dirname(from)
   const ignore = ["**/.git/**", "**/node_modules/**"]
+  const isOutput = ownOutputBelow(root)
   for (const file of globSync(pattern, { cwd: root, dot: true, ignore, expandDirectories: false })) {
+    if (isOutput(join(root, file))) continue
     if (file.startsWith("..") || isExcluded(file, base, rule) || isIgnored(join(root, file))) continue
     const target = isOneFile && !to.endsWith("/") ? to : posix.join(to, posix.relative(dropped, file))
     context.copies.copy(join(root, file), inSource(artifact, target))

@@ -5,6 +5,7 @@ import { BadInput } from "#harness/files/bad-input.ts"
 import { readDocuments } from "#harness/files/decode.ts"
 import type { Allowed } from "#harness/manifests/render/allowed.ts"
 import { outputOf, withScratch } from "#harness/manifests/render/renderer.ts"
+import { ownOutputBelow } from "#harness/files/own-output.ts"
 
 interface Dependency {
   readonly name: string
@@ -36,7 +37,9 @@ const isArchiveOf = (entry: string, name: string): boolean =>
 
 /** A chart may be the root of its repository. `isKept` selects among its own files. */
 export const copyChart = (chart: string, copy: string, isKept: (path: string) => boolean = () => true): void => {
-  const isOwn = (path: string): boolean => existsSync(path) && ![".git", "node_modules"].includes(basename(path))
+  const isOutput = ownOutputBelow(chart)
+  const isOwn = (path: string): boolean =>
+    existsSync(path) && ![".git", "node_modules"].includes(basename(path)) && !isOutput(path)
   cpSync(chart, copy, { recursive: true, dereference: true, filter: (path) => isOwn(path) && isKept(path) })
 }
 

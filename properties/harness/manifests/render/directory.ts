@@ -1,5 +1,5 @@
 /** Decides what to read below a directory, which may also hold charts, kustomizations and files of other tools. */
-import { basename, dirname, relative, resolve, sep } from "node:path"
+import { basename, dirname, resolve } from "node:path"
 import { isDeepStrictEqual } from "node:util"
 import { locate } from "#model/kinds/catalogue.ts"
 import { isRecord } from "#model/objects/record.ts"
@@ -15,10 +15,8 @@ import { documentsIn } from "#harness/manifests/render/exports.ts"
 /** The charts, the kustomizations that no other one includes, and the files that belong to neither. */
 export const contentsOf = (directory: string): ReadonlyArray<string> => {
   if (isChart(directory) || kustomizationIn(directory) !== undefined) return [directory]
-  const files = findFiles([directory], "**/*.{yaml,yml,json}")
+  const files = findFiles([directory], { inDirectory: "**/*.{yaml,yml,json}" })
     .map(({ path }) => path)
-    .filter((path) => !relative(directory, path).split(sep).includes("node_modules"))
-    // `check -f` writes scenarios, by default below the current directory.
     .filter((path) => !/\.scenario\.ya?ml$/.test(basename(path)))
   const folders = [...new Set(files.map(dirname))]
   const kustomizations = folders.filter((folder) => kustomizationIn(folder) !== undefined)

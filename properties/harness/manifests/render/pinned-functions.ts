@@ -12,6 +12,7 @@ import { epoch_ms } from "#model/limits.ts"
 import { type Rewrite, rewrittenArchive } from "#harness/manifests/render/chart-archive.ts"
 import { copyChart } from "#harness/manifests/render/dependencies.ts"
 import { actionsIn, type Token } from "#harness/manifests/render/template-actions.ts"
+import { hasOwnOutput } from "#harness/files/own-output.ts"
 
 export interface Pinning {
   /** The number of Helm commands before this one (default: 0). Each gets a later time. */
@@ -101,7 +102,7 @@ const rewriteFor =
     return pinned === text ? undefined : Buffer.from(pinned, "latin1")
   }
 
-/** The chart, or a copy of it below `scratch` if it calls such a function. */
+/** The chart, or a copy of it below `scratch` if it calls such a function or contains Plimsoll's own output. */
 export const withPinnedFunctions = (chart: string, pinning: Pinning, scratch: () => string): string => {
   const isPackaged = statSync(chart).isFile()
   const home = isPackaged ? dirname(chart) : chart
@@ -110,7 +111,7 @@ export const withPinnedFunctions = (chart: string, pinning: Pinning, scratch: ()
     const content = rewriteFor(pinning, 0)(file, readFileSync(join(home, file)))
     return content === undefined ? [] : { file, content }
   })
-  if (changed.length === 0) return chart
+  if (changed.length === 0 && (isPackaged || !hasOwnOutput(chart))) return chart
   const copy = mkdtempSync(join(scratch(), "chart-"))
   if (!isPackaged) copyChart(chart, copy, (path) => !changed.some(({ file }) => join(chart, file) === join(path)))
   for (const { content, file } of changed) writeFileSync(join(copy, file), content)

@@ -2,7 +2,7 @@
 import { StandIns } from "#harness/secrets/stand-ins.ts"
 import { mapSecrets } from "#harness/secrets/values.ts"
 import type { ScriptObject, Step } from "#model/events/steps.ts"
-import { record } from "#harness/options/checks.ts"
+import { aboutChecks, record } from "#harness/options/checks.ts"
 import { repairText } from "#harness/modes/controller/clock-report.ts"
 import { type ControllerFlags, controllerFlags } from "#harness/modes/controller/flags.ts"
 import type { ControllerInput } from "#harness/modes/controller/input.ts"
@@ -204,8 +204,9 @@ export const writtenFinding = (found: Counterexample, context: Context): Finding
     const skip = [...(choice.skip ?? []), ...found.trial.ownViolations.map((own) => own.broken.id)]
     const checks = trialChecks({ ...plan.workload, choice: { ...choice, skip } }, input.script!)
     const repeat = replayCommand(repeatedFiles.scenario, plan, context)
+    const about = { why: "a trial of a controller", repeat, ...aboutChecks({ ...choice, skip }) }
     const stored = out.storable(input)
-    const { result, text } = record(stored, checks, { why: "a trial of a controller", repeat })
+    const { result, text } = record(stored, checks, about)
     if (stored !== input && !result.all.some(({ id }) => id === broken.id)) warn(standInDifference(paths.trace))
     writeText(paths.trace, text, true)
   })

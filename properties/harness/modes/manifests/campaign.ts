@@ -91,7 +91,7 @@ export const checkApplied = async (
   const real = flags.onKubernetes ? await kubernetesOf(application.topology.kubernetes, context) : undefined
   const setup = { application, checksCluster, selected, real, sought: own.map(({ id }) => id) }
   const ownSearch = { properties: own, bound, shard, real, runs: flags.runs }
-  const results = new Results(identityOf(setup, { ...ownSearch, seed }), flags.shard && out.path)
+  const results = new Results(identityOf(setup, { ...ownSearch, seed }), flags.shard ? context : undefined)
 
   const plan: Omit<Plan, "run"> = {
     application,
@@ -131,6 +131,6 @@ export const checkApplied = async (
   const ended = { ...found, campaign: results.campaign, wall_ms: performance.now() - began_ms }
   const report = manifestsReport({ ...given, ...ended, allowsExisting: upgrade?.allowsExisting === true }, context)
   const whole = withReleases(withLimits(report, result, undecided, context), releases)
-  endShard(whole, results, context.signal.aborted)
+  endShard(whole, results, context)
   return whole
 }

@@ -2,6 +2,8 @@
 import type { Result } from "#harness/modes/manifests/application.ts"
 import type { Report } from "#harness/report/report.ts"
 import type { Results } from "#harness/search/results.ts"
+import type { ModeContext } from "#harness/options/mode.ts"
+import { shardReportOf } from "#harness/search/results/as-shard.ts"
 
 /** Their violations are left out, because only the report knows which of them the user allows. */
 export const addStages = ({ own, runs }: Result, results: Results): void => {
@@ -13,13 +15,9 @@ export const addStages = ({ own, runs }: Result, results: Results): void => {
   }
 }
 
-/** What a shard's results do not show keeps the verdict of `merge` from being *held*. */
-export const endShard = (report: Report, results: Results, isAborted: boolean): void => {
-  const violated = new Set(results.campaign.summary.failures.map(({ broken }) => broken.id))
-  for (const { property, waiver } of report.findings) {
-    if (waiver === undefined && !violated.has(property))
-      results.unfinished(`a shard has found a violation of ${property}`)
-  }
+/** Stores the findings, and the reasons that keep the verdict of `merge` from being *held*. */
+export const endShard = (report: Report, results: Results, { out, signal }: ModeContext): void => {
+  results.addReport(shardReportOf(report, [], out.path))
   for (const reason of report.undecided) results.unfinished(reason)
-  results.end(isAborted)
+  results.end(signal.aborted)
 }

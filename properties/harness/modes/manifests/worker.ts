@@ -10,7 +10,7 @@ import { repetitionOf } from "#harness/modes/manifests/own-failures.ts"
 import { type Outcome, slicedTrial, type TrialOptions } from "#harness/manifests/application/trial.ts"
 import { isUsers } from "#harness/checks/built-in.ts"
 import type { Choice } from "#harness/checks/selection.ts"
-import { type About, headerOf, traceOf } from "#harness/options/checks.ts"
+import { type About, aboutChecks, headerOf, traceOf } from "#harness/options/checks.ts"
 import { inputTraceOf } from "#harness/saved/input-trace.ts"
 import { scriptChecks } from "#harness/options/script-checks.ts"
 import { runYielding, type Sliced } from "#harness/processes/slices.ts"
@@ -116,8 +116,8 @@ function* performOnce(
   }
   if (trace === undefined) return outcome
   const { copies = [], file, source, why } = trace
-  const module = fileOf(setup.selected.properties)
-  const about: About = { why, ...module && { module }, ...source && { source } }
+  const checks = aboutChecks(setup.selected, fileOf(setup.selected.properties))
+  const about: About = { why, ...checks, ...source && { source } }
   if (outcome.isStopped) {
     const isReported = trace.broken !== undefined || outcome.violations.length > 0
     if (isReported) writtenIfPossible(file, () => writeTrace(file, about, input, [], trace.broken))

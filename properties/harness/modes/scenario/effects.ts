@@ -15,15 +15,13 @@ const otherOrders = "plimsoll model-check -f searches all orders"
 const missedIn = (outcomes: ReadonlyArray<Outcome>, wanted: MissedStep["type"]): ReadonlyArray<MissedStep> =>
   outcomes.flatMap(({ missed = [] }) => missed).filter(({ type }) => type === wanted)
 
-/** The reasons of the runs themselves. An order that changed manifests rule out is none, because that is the fix. */
-const reasonsOfRuns = (outcomes: ReadonlyArray<Outcome>, { hasChanged }: Scenario): ReadonlyArray<string> => {
+/** An order that no longer occurs proves no fix, because another order may fail in the same way. */
+const reasonsOfRuns = (outcomes: ReadonlyArray<Outcome>): ReadonlyArray<string> => {
   const orders = missedIn(outcomes, "order")
+  const isOfOrder = (reason: string): boolean => orders.some(({ message }) => reason.endsWith(message))
   return outcomes
     .flatMap(({ undecided }) => undecided)
-    .flatMap((reason) => {
-      if (!orders.some(({ message }) => reason.endsWith(message))) return [reason]
-      return hasChanged ? [] : [`${reason}. This order no longer occurs; ${otherOrders}`]
-    })
+    .map((reason) => (isOfOrder(reason) ? `${reason}. This order no longer occurs; ${otherOrders}` : reason))
 }
 
 /** The scenario does not say whether its user passes --force-conflicts. Without that flag the step would fail. */
@@ -41,7 +39,7 @@ const reasonsOfConflicts = (outcomes: ReadonlyArray<Outcome>, { checks }: Scenar
 
 /** A fault must hit something in at least one run. Any other step needs an effect only if the scenario demands it. */
 export const effectsOf = (outcomes: ReadonlyArray<Outcome>, scenario: Scenario): Effects => {
-  const { aimed, file, hasChanged, origins } = scenario
+  const { aimed, file, origins } = scenario
   const sourceOf = (number: number): SourceLine => ({ file, line: origins[number]!.line })
   const undecided: Array<string> = []
   const warnings: Array<Effects["warnings"][number]> = []
@@ -61,11 +59,6 @@ export const effectsOf = (outcomes: ReadonlyArray<Outcome>, scenario: Scenario):
     if (ofRuns.length === whole.length) note(number, message, true)
     else note(number, `in ${ofRuns.length} of ${plural(whole.length, "run")}, ${message}`, false)
   }
-  const [order] = missedIn(outcomes, "order")
-  if (hasChanged && order !== undefined) {
-    const message = `the saved order no longer occurs with the changed manifests: ${order.message}. ${otherOrders}`
-    warnings.push({ id: "step.order-ruled-out", message, source: sourceOf(order.number) })
-  }
   undecided.push(...reasonsOfConflicts(outcomes, scenario))
-  return { undecided: [...undecided, ...scenario.undecided, ...reasonsOfRuns(outcomes, scenario)], warnings }
+  return { undecided: [...undecided, ...scenario.undecided, ...reasonsOfRuns(outcomes)], warnings }
 }

@@ -13,7 +13,7 @@ import { performedSteps } from "#harness/scenario/effects.ts"
 import { refuseInvalid, type Sources, tracedSourceOf } from "#harness/manifests/sources.ts"
 import { writeTrace } from "#harness/modes/manifests/worker.ts"
 import { BadInput } from "#harness/report/outcome.ts"
-import type { About } from "#harness/options/checks.ts"
+import { type About, aboutChecks } from "#harness/options/checks.ts"
 import { fileOf } from "#harness/options/property-source.ts"
 import { blameUser, loadChoice } from "#harness/options/user-properties.ts"
 import { subjectOf } from "#harness/run/script/apply.ts"
@@ -179,10 +179,9 @@ export const savedViolation = (
 }
 
 /** `deed` completes "plimsoll run FILE". */
-const aboutRun = ({ file, modules }: Scenario, { input }: Attempt, { bug }: Target, deed: string): About => {
-  const module = fileOf(modules[0])
+const aboutRun = ({ file, modules }: Scenario, { choice, input }: Attempt, { bug }: Target, deed: string): About => {
   const why = `plimsoll run ${file} ${deed} with --seed ${input.seed}`
-  return { why, ...(module && { module }), ...(bug && { bug: bug.id }) }
+  return { why, ...aboutChecks(choice, fileOf(modules[0])), ...(bug && { bug: bug.id }) }
 }
 
 /** Writes the files of a run with a violation. Rejects with BadInput if one of the user's properties has thrown. */

@@ -13,11 +13,22 @@ import { silence_s } from "#harness/modes/store/connection.ts"
 import { Journal, RunEnded } from "#harness/modes/store/journal.ts"
 import { PatientClient, poll_ms } from "#harness/modes/store/patient-client.ts"
 import { type Launch, launchOf, loopback, StoreProcess } from "#harness/modes/store/process.ts"
-import { type RangeResponse, revisionIn } from "#harness/modes/store/wire.ts"
+import { claimKey, type RangeResponse, revisionIn } from "#harness/modes/store/wire.ts"
 import { programNetwork } from "#harness/external/private-network.ts"
 
 /** Every cluster has this key. */
 const clusterKey = "/registry/namespaces/kube-system"
+const ownPrefix = "/registry/plimsoll-"
+/** All keys outside that prefix. The last range is for a store that lists only prefixes. */
+const otherRanges = [
+  { key: "\x01", rangeEnd: ownPrefix },
+  { key: endOf(ownPrefix), rangeEnd: "\u{10ffff}" },
+  { key: "/", rangeEnd: endOf("/") }
+]
+
+/** The clients write `claimKey`. kine writes its health key itself, and stores `claimKey` under a longer name. */
+const isForeign = (key: string): boolean =>
+  !key.startsWith(ownPrefix) && !key.startsWith(claimKey) && key !== "/registry/health"
 
 /** Source: k8s.io/apiserver pkg/storage/feature/feature_support_checker.go, v0.36.3. */
 export const promisesProgress = (version: string): boolean => {
@@ -33,7 +44,7 @@ export class Session {
   version: string | undefined
   readonly streaming: Streaming
   /** A database behind the store may keep the keys of earlier runs. */
-  readonly #prefix = `/registry/plimsoll-${randomBytes(4).toString("hex")}/`
+  readonly #prefix = `${ownPrefix}${randomBytes(4).toString("hex")}/`
   readonly #launch: Launch
   readonly #wait_s: number
   readonly #clients: Array<Client> = []
@@ -79,9 +90,7 @@ export class Session {
     await this.process.start()
     this.journal.add({ type: "process", change: "started" })
     const response = await this.#firstResponse()
-    if (response.kvs.some(({ key }) => key === clusterKey)) {
-      throw new BadInput({ message: `the store has a cluster's data (${clusterKey}); give it a disposable database` })
-    }
+    if (this.version === undefined) await this.#refuseForeignData(response)
     if (!Number.isSafeInteger(revisionIn(response))) {
       throw new BadInput({ message: "the store's revisions exceed 2^53, and Plimsoll cannot compare such numbers" })
     }
@@ -121,6 +130,20 @@ export class Session {
       const cause = error ?? `it must serve gRPC without TLS on ${loopback}:{port}`
       this.journal.end(`the store served no read within ${silence_s} s of its start: ${cause}`)
     }
+  }
+
+  /** The clients compact the whole history, also that of keys which they did not write. */
+  async #refuseForeignData(first: RangeResponse): Promise<void> {
+    const { connection } = this.patient.client
+    const found = [...first.kvs]
+    for (const range of otherRanges) {
+      const { response } = await connection.call<RangeResponse>("range", { ...range, limit: 10 })
+      found.push(...(response?.kvs ?? []))
+    }
+    const key = found.map((one) => one.key).find(isForeign)
+    if (key === undefined) return
+    const what = key === clusterKey ? "a cluster's data" : "data that Plimsoll did not write"
+    throw new BadInput({ message: `the store has ${what} (${key}); give it a disposable database` })
   }
 
   #disconnect(): void {

@@ -37,10 +37,36 @@ export interface LiveCommand {
 
 export const isMutation = (request: Request): request is Mutation => !["get", "list", "watch"].includes(request.verb)
 
+export const requestsIn = (actions: ReadonlyArray<KubectlAction>): ReadonlyArray<Request> =>
+  actions.flatMap((action) => ("request" in action ? (action.request as Request) : []))
+
+/** Undefined for a request about a collection. */
+export const nameIn = (request: Request): string | undefined => {
+  if ("name" in request) return request.name
+  if ("object" in request) return request.object.metadata?.name
+  return /^metadata\.name=([^,]+)$/.exec(String(request.fieldSelector))?.[1]
+}
+
 export const answerOf = (result: CallResult): string => {
   if (result.type === "object") return `${result.code} ${result.object.metadata.resourceVersion}`
   if (result.type === "list") return `list ${result.resourceVersion}`
   return result.type === "status" ? String(result.status.code) : result.type
+}
+
+/** Words for the phase and the conditions of an object. With `hasCounts`, also for the counts in its status. */
+export const stateWords = ({ status }: { readonly status?: unknown }, hasCounts = true): ReadonlyArray<string> => {
+  const { conditions, observedGeneration: _, phase, ...fields } = Object(status)
+  const counts = Object.entries(fields).filter(([, value]) => hasCounts && typeof value === "number")
+  const met = (Array.isArray(conditions) ? conditions : []).filter((one) => hasCounts || one?.status === "True")
+  const pairs = [...(phase ? [["phase", phase]] : []), ...counts, ...met.map((one) => [one?.type, one?.status])]
+  return pairs.map((pair) => pair.join("="))
+}
+
+const isAnswer = (answer: string | undefined, result: CallResult): boolean => {
+  const [outcome, ...details] = answerOf(result).split(" ")
+  const [expected = outcome, ...words] = answer?.split(" ") ?? []
+  if (result.type === "object") details.push(...stateWords(result.object as object))
+  return expected === outcome && words.every((word) => details.includes(word))
 }
 
 function* slicedActions(actions: ReadonlyArray<KubectlAction>): Generator<KubectlAction, undefined> {
@@ -101,8 +127,14 @@ export class KubectlPlayer {
         if (action === undefined) break
         if ("wait_ms" in action) yield* Effect.sleep(action.wait_ms)
         else {
-          const answer = answerOf(yield* this.#send(action.request as Request, command, closers))
-          isAsRecorded &&= (action.answer ?? answer) === answer
+          const send = (): Effect.Effect<CallResult> => this.#send(action.request as Request, command, closers)
+          let result = yield* send()
+          for (let left_ms = action.patience_ms ?? 0; left_ms > 0; left_ms -= waitSlice_ms) {
+            if (isAnswer(action.answer, result)) break
+            yield* Effect.sleep(waitSlice_ms)
+            result = yield* send()
+          }
+          isAsRecorded &&= isAnswer(action.answer, result)
         }
       }
       for (const close of closers) close()

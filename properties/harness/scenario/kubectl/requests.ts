@@ -3,16 +3,7 @@ import type { Request } from "#impl/ports/api.ts"
 import type { KubectlAction } from "#model/events/kubectl.ts"
 import type { CommittedObjects } from "#harness/manifests/helm/committed-objects.ts"
 import { subjectOf } from "#harness/run/script/awaiting.ts"
-
-export const requestsIn = (actions: ReadonlyArray<KubectlAction>): ReadonlyArray<Request> =>
-  actions.flatMap((action) => ("request" in action ? (action.request as Request) : []))
-
-/** Undefined for a request about a collection. */
-export const nameIn = (request: Request): string | undefined => {
-  if ("name" in request) return request.name
-  if ("object" in request) return request.object.metadata?.name
-  return /^metadata\.name=([^,]+)$/.exec(String(request.fieldSelector))?.[1]
-}
+import { nameIn, requestsIn } from "#harness/run/script/kubectl.ts"
 
 const waitingCommands: ReadonlySet<string> = new Set(["delete", "drain", "rollout", "scale", "wait"])
 

@@ -1,12 +1,11 @@
 /** Saves the inputs of a campaign's inconclusive runs, as traces without events. */
 import type { RunInput } from "#harness/generate/run-input.ts"
 import type { Campaign } from "#harness/search/results.ts"
-import { traceOf } from "#harness/options/checks.ts"
+import { type About, aboutChecks, traceOf } from "#harness/options/checks.ts"
 import { runInputOf } from "#harness/saved/stored.ts"
 import { commandText } from "#harness/report/command-text.ts"
 import { writeText } from "#harness/report/outcome.ts"
 import { type OutputDirectory, writtenIfPossible } from "#harness/report/output-directory.ts"
-import type { Header } from "#traces/format.ts"
 import { make as makeRecorder } from "#traces/recorder.ts"
 
 export interface SavedRun {
@@ -18,12 +17,7 @@ export interface SavedRun {
 }
 
 /** Returns the file, or undefined if it could not be written. */
-export const saveInput = (
-  input: RunInput,
-  name: string,
-  about: Pick<Header, "bug" | "why">,
-  out: OutputDirectory
-): string | undefined => {
+export const saveInput = (input: RunInput, name: string, about: About, out: OutputDirectory): string | undefined => {
   const file = out.pathsFor(name.replaceAll(" ", "-")).trace
   return writtenIfPossible(file, () => writeText(file, traceOf(makeRecorder(), input, undefined, about)))
 }
@@ -36,7 +30,7 @@ export const saveInconclusive = ({ bug, selected, summary }: Campaign, out: Outp
     const trace = saveInput(
       runInputOf(input, `the result of ${name}`),
       `inconclusive ${name}`,
-      { why, ...(bug && { bug }) },
+      { why, ...aboutChecks(selected, selected?.properties), ...(bug && { bug }) },
       out
     )
     if (trace === undefined) return { name, reasons }

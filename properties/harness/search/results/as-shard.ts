@@ -16,33 +16,39 @@ interface Sharded {
   readonly flags: Parameters<typeof commandText>[1]
 }
 
+/** `out` is the value of --out. */
+export const shardReportOf = (report: Report, facts: Report["facts"], out: string): ShardReport => {
+  const { claims, findings, hasNoJudgedRun = false, only, statistics } = report
+  const { knownDefects = [], ownFailures = [], unmodelled = [], warnings = [] } = report
+  return knownSecrets.maskAll({
+    out,
+    claims,
+    findings,
+    ownFailures,
+    hasNoJudgedRun,
+    warnings,
+    knownDefects,
+    unmodelled,
+    only,
+    statistics: { events: 0, faults: {}, ...statistics },
+    facts
+  })
+}
+
 export const asShard = async (
   { flags, seed, shard }: Sharded,
-  { out, signal }: ModeContext,
+  context: ModeContext,
   check: () => Promise<Report>
 ): Promise<Report> => {
+  const { out, signal } = context
   if (shard === undefined) return check()
   const identity = { shard: shardOf(shard), seed, check: commandText(["check"], flags), isGiven: true, sometimes: [] }
-  const file = new ResultsFile(out.path, identity)
+  const file = new ResultsFile(context, identity)
   try {
     const report = await check()
-    const { claims, findings, hasNoJudgedRun = false, only, opening = [], statistics, undecided } = report
-    const { knownDefects = [], ownFailures = [], unmodelled = [], warnings = [] } = report
-    const stored: ShardReport = {
-      out: out.path,
-      claims,
-      findings,
-      ownFailures,
-      hasNoJudgedRun,
-      warnings,
-      knownDefects,
-      unmodelled,
-      only,
-      statistics: { events: 0, faults: {}, ...statistics },
-      facts: [[`Shard ${shard}`, conclude(report).sentence, ...opening.flatMap(([, ...lines]) => lines)]]
-    }
-    const unfinished = undecided.map((reason) => `shard ${shard}: ${reason}`)
-    file.write(knownSecrets.maskAll({ report: stored }))
+    const opening = (report.opening ?? []).flatMap(([, ...lines]) => lines)
+    file.write({ report: shardReportOf(report, [[`Shard ${shard}`, conclude(report).sentence, ...opening]], out.path) })
+    const unfinished = report.undecided.map((reason) => `shard ${shard}: ${reason}`)
     file.write(knownSecrets.maskAll({ end: { unfinished, isAborted: signal.aborted, runs: 0 } }))
     return report
   } finally {

@@ -5,7 +5,8 @@
  * conditions. Format 7 added --runs and --no-examples, so `merge` cannot compare those in an older file. Format 8 added
  * the number of runs, by which `merge` notices a lost line. Format 9 added the runs and totals of a search. Format 10
  * added the waits in which a deadline paused, assumptions, the real runs of a search, and the totals of a sweep. Format
- * 11 dropped a violation's `property`, and added the reports of shards and the pairs of a search.
+ * 11 dropped a violation's `property`, and added the reports of shards and the pairs of a search. Format 12 added
+ * `basis`, and the report of a shard of `check -f`.
  */
 import { Schema } from "effect"
 import type { Shard } from "#harness/options/shard.ts"
@@ -21,8 +22,9 @@ import { SearchTotals } from "#harness/search/results/search-totals.ts"
 import { ShardReport } from "#harness/search/results/shard-report.ts"
 import { SweepTotals } from "#harness/report/sweep-totals.ts"
 import type { CaseCounts } from "#harness/checks/cases.ts"
+import { Basis } from "#harness/search/results/basis.ts"
 
-export const resultsFormat = 11
+export const resultsFormat = 12
 
 const Strings = Schema.Array(Schema.String)
 const Counts = Schema.Record(Schema.String, Schema.Number)
@@ -30,7 +32,7 @@ const atLeast = (minimum: number) => Schema.Int.check(Schema.isGreaterThanOrEqua
 
 const Header = Schema.Struct({
   plimsoll: Schema.Literal("results"),
-  format: Schema.Literals([2, 3, 4, 5, 6, 7, 8, 9, 10, resultsFormat]),
+  format: Schema.Literals([2, 3, 4, 5, 6, 7, 8, 9, 10, 11, resultsFormat]),
   version: Schema.String,
   /** Absent in format 2. */
   simulator: Schema.optionalKey(Schema.Number),
@@ -51,6 +53,7 @@ const Header = Schema.Struct({
   sweep: Schema.optional(Schema.String),
   /** For a shard that stores its report in place of its runs: the command of all shards. Since format 11. */
   check: Schema.optional(Schema.String),
+  basis: Schema.optional(Basis),
   /** The planted bug that the campaign searched for. */
   bug: Schema.optional(Schema.String),
   /**

@@ -1,4 +1,5 @@
 /** Reads the results files of a campaign's shards, and adds them up. Up to format 10, each worker wrote a file. */
+import { relative } from "node:path"
 import { Cases } from "#harness/checks/cases.ts"
 import type { CoverageCounts } from "#harness/checks/conformance/coverage.ts"
 import { fileKindOf, wrongFileKindError } from "#harness/files/file-kind.ts"
@@ -13,6 +14,7 @@ import { decodeResults, type Header, type Results } from "#harness/search/result
 import { oneCopyOfEach } from "#harness/search/results/shard-copies.ts"
 import { besideFile, type ShardReport } from "#harness/search/results/shard-report.ts"
 import { Tally } from "#harness/search/tally.ts"
+import { differingFile } from "#harness/search/results/basis.ts"
 
 type Worker = Pick<Header, "every" | "first" | "shards">
 
@@ -29,6 +31,7 @@ const readResults = (file: string): Results => {
 
 const identityOf = ({
   about,
+  basis,
   bug,
   check,
   examples,
@@ -51,6 +54,8 @@ const identityOf = ({
     examples === false && "--no-examples",
     bug !== undefined && `bug ${bug}`,
     kubernetes !== undefined && `--kubernetes ${kubernetes}`,
+    basis !== undefined && `the flags ${basis.flags.join(" ")}`,
+    basis?.properties !== undefined && `the properties ${basis.properties}`,
     selected !== undefined && JSON.stringify(selected),
     sweep ?? false,
     check ?? false
@@ -67,6 +72,14 @@ const resultsOrProblem = (file: string): Results | BadInput => {
   }
 }
 
+/** Those in earlier/N/ of an output directory belong to a campaign that a later one has replaced. */
+const resultsFilesAt = (argument: string): ReadonlyArray<string> =>
+  findFiles([argument], { inDirectory: "**/results*.ndjson{,.gz}", hasOutput: true })
+    .filter(
+      ({ isInDirectory, path }) => !isInDirectory || !/(?:^|[\\/])earlier[\\/]\d+[\\/]/.test(relative(argument, path))
+    )
+    .map(({ path }) => path)
+
 const reportsIn = ({ file, lines }: Results): ReadonlyArray<ShardReport> =>
   lines.flatMap((line) => ("report" in line ? besideFile(line.report, file) : []))
 
@@ -75,9 +88,7 @@ const reportsIn = ({ file, lines }: Results): ReadonlyArray<ShardReport> =>
  * another campaign is an error.
  */
 export const read = (paths: ReadonlyArray<string>): Campaign => {
-  const files = paths
-    .flatMap((path) => findFiles([path], "**/results*.ndjson{,.gz}"))
-    .map(({ path }) => resultsOrProblem(path))
+  const files = paths.flatMap(resultsFilesAt).map(resultsOrProblem)
   const damaged = files.filter((file) => file instanceof BadInput)
   const copies = files.filter((file): file is Results => !(file instanceof BadInput))
   const [one] = copies
@@ -92,6 +103,11 @@ export const read = (paths: ReadonlyArray<string>): Campaign => {
       } (${identityOf(one.header)})`
     })
   }
+  for (const { file, header } of copies) {
+    const edited = differingFile(one.header.basis, header.basis)
+    if (edited === undefined) continue
+    throw new BadInput({ message: `${file} is of another campaign than ${one.file}: they differ in ${edited}` })
+  }
   const all = oneCopyOfEach(copies)
   const { shards } = one.header
   const workersPerShard = new Map(all.map(({ header }) => [header.first % shards, header.every]))
@@ -102,8 +118,8 @@ export const read = (paths: ReadonlyArray<string>): Campaign => {
   const problems = damaged.map(({ message }) => message)
   const campaign = joinResults(all, workers.flat(), problems)
   const { check } = one.header
-  if (check === undefined) return campaign
   const findings = copies.flatMap(reportsIn).flatMap((report) => report.findings)
+  if (check === undefined) return { ...campaign, findings }
   const reports = all.flatMap(reportsIn)
   return { ...campaign, shards: { check, reports, findings } }
 }
@@ -120,7 +136,7 @@ const joinResults = (
   workers: ReadonlyArray<Worker>,
   damaged: ReadonlyArray<string>
 ): Campaign => {
-  const { about, bug, isGiven, kubernetes, seed, selected, simulator, sweep } = all[0]!.header
+  const { about, basis, bug, isGiven, kubernetes, seed, selected, simulator, sweep } = all[0]!.header
   const sometimes = [...new Set(all.flatMap(({ header }) => header.sometimes))]
   const tally = new Tally({ seed, isFocused: about !== undefined, isGiven, sometimes, bug })
   const present = new Set(all.map(({ header }) => header.first))
@@ -140,6 +156,7 @@ const joinResults = (
   for (const { lines } of all) cases.add(lines.findLast((line) => "cases" in line)?.cases ?? {})
   const counts = all.some(({ header }) => header.format < 4) ? undefined : cases.counts()
   return {
+    basis,
     bug,
     coverage,
     cases: counts,

@@ -1,5 +1,5 @@
 /** Chooses among the copies of a shard that was retried. */
-import type { Results } from "#harness/search/results/format.ts"
+import type { ResultLine, Results } from "#harness/search/results/format.ts"
 
 const isFinished = ({ lines }: Results): boolean =>
   lines.some((line) => "end" in line && !line.end.isAborted && line.end.unfinished.length === 0)
@@ -30,19 +30,17 @@ const copyOfShard = (all: ReadonlyArray<Results>): Copy => {
   return best(copies, ([one]) => one!.header.every / one!.header.shards)
 }
 
+/** Each kind of run has its own numbers. A search with a time limit may give one number to different runs. */
+const failuresIn = (copies: ReadonlyArray<Results>): ReadonlyMap<string, ResultLine> => {
+  const failing = copies.flatMap(({ lines }) => lines.filter((line) => "ran" in line)).filter(({ ran }) => ran.broken)
+  return new Map(failing.map((line) => [`${line.ran.kind} ${line.ran.run} ${line.ran.broken!.id}`, line]))
+}
+
 /** A copy that is left out may have reached a failing run that the chosen one has not. */
 const withAllFailures = (copy: Copy, all: ReadonlyArray<Results>): Copy => {
-  const known = new Set(copy.flatMap(runsOf))
-  const failures = new Map(
-    all.flatMap(({ lines }) =>
-      lines.flatMap((line) =>
-        "ran" in line && line.ran.broken !== undefined && !known.has(line.ran.run)
-          ? [[line.ran.run, line] as const]
-          : []
-      )
-    )
-  )
-  return copy.with(0, { ...copy[0]!, lines: [...copy[0]!.lines, ...failures.values()] })
+  const known = failuresIn(copy)
+  const others = [...failuresIn(all)].flatMap(([key, line]) => (known.has(key) ? [] : line))
+  return copy.with(0, { ...copy[0]!, lines: [...copy[0]!.lines, ...others] })
 }
 
 /** One copy of each shard, in the order of the workers. */

@@ -82,6 +82,8 @@ const withAllRuns = <Counted extends { readonly runs: number }>(
 /** A waiver in one shard must not hide a violation of the same property in another. */
 const keyOfFinding = ({ property, waiver }: Finding): string => `${property} ${waiver}`
 
+export const distinctFindings = (all: ReadonlyArray<Finding>): ReadonlyArray<Finding> => joinedBy(all, keyOfFinding)
+
 export interface ShardReports {
   /** The command that all shards have in common. */
   readonly check: string
@@ -100,7 +102,7 @@ export const joinedReport = (shards: ShardReports, { seed, unfinished }: Summary
     keyOfFinding,
     withAllRuns
   )
-  const found = joinedBy([...counted, ...shards.findings], keyOfFinding)
+  const found = distinctFindings([...counted, ...shards.findings])
   const statistics = reports.map((report) => report.statistics)
   const waived = found.length === 0 ? "" : " without a waiver"
   return {

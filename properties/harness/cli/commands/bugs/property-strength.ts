@@ -10,6 +10,7 @@ import { withWorkers } from "#harness/processes/task-workers.ts"
 import { commandText } from "#harness/report/command-text.ts"
 import { Progress } from "#harness/report/progress.ts"
 import { playAll } from "#harness/search/loop.ts"
+import { exitCodes } from "#harness/report/outcome.ts"
 
 export interface StrengthOptions {
   readonly file: string
@@ -20,6 +21,8 @@ export interface StrengthOptions {
   /** True if the user has named the bugs. Each is then searched, whatever the properties read. */
   readonly isNamed: boolean
   readonly json: boolean
+  /** Returns the signal with which the user stops the measurement. */
+  readonly stop: () => AbortSignal
 }
 
 interface OfProperty {
@@ -39,6 +42,8 @@ interface Strength {
   readonly notFound: ReadonlyArray<string>
   /** The ids of the bugs that cannot change what a property that counts reads. */
   readonly notSearched: ReadonlyArray<string>
+  /** Present if the measurement ended early: why, and the ids of the bugs whose search did not finish. */
+  readonly unfinished?: { readonly reason: string; readonly bugs: ReadonlyArray<string> }
 }
 
 /** The search without a bug has this many times the runs, because a false property would find any bug. */
@@ -46,16 +51,23 @@ const healthyFactor = 10
 
 type Result = Searched & Pick<Task, "bug">
 
+interface Measured {
+  /** Those of the searches that have finished. */
+  readonly results: ReadonlyArray<Result>
+  readonly unfinished?: Strength["unfinished"]
+}
+
 const searchAll = (
   properties: ReadonlyArray<Property>,
   bugs: ReadonlyArray<Bug>,
-  { file, isNamed, jobs, runs, seed }: StrengthOptions
-): Promise<ReadonlyArray<Result>> => {
+  { file, isNamed, jobs, runs, seed, stop }: StrengthOptions
+): Promise<Measured> => {
   const setup = { file, seed }
   const progress = new Progress()
   const lost = new AbortController()
-  const { signal } = lost
-  const onLost = (reason: string): void => lost.abort(new Error(reason))
+  const stopped = stop()
+  const signal = AbortSignal.any([stopped, lost.signal])
+  const onLost = (reason: string): void => lost.abort(reason)
   return withWorkers({ name: "bugs", setup, jobs, onLost, playHere: searcherOf(setup) }, async (play) => {
     progress.update(0, "searching without a bug")
     const healthy = await play({ ids: properties.map(({ id }) => id), runs: healthyFactor * runs }, signal)
@@ -66,22 +78,30 @@ const searchAll = (
         return { bug: bug.id, ids, runs }
       })
       .filter(({ ids }) => ids.length > 0)
+    const results: Array<Result> = [healthy]
     const source = {
-      play: async (task: Task, stop: AbortSignal): Promise<Result> => ({ ...task, ...(await play(task, stop)) }),
-      learn: (_: Result, task: (typeof tasks)[number]): void =>
+      play: async (task: Task, abandoned: AbortSignal): Promise<void> => {
+        const searched = await play(task, abandoned)
+        if (!abandoned.aborted) results.push({ ...task, ...searched })
+      },
+      learn: (_: void, task: (typeof tasks)[number]): void =>
         progress.update((tasks.indexOf(task) + 1) / tasks.length, `searched under ${task.bug}`)
     }
-    const results = await playAll(tasks, source, { jobs, signal })
+    await playAll(tasks, source, { jobs, signal })
     progress.clear()
-    signal.throwIfAborted()
-    return [healthy, ...results]
+    const order = tasks.map(({ bug }) => bug)
+    results.sort((a, b) => order.indexOf(a.bug ?? "") - order.indexOf(b.bug ?? ""))
+    if (!signal.aborted) return { results }
+    // Ctrl-C also ends a worker that is still starting.
+    const reason = stopped.aborted ? "the measurement was stopped" : String(lost.signal.reason)
+    return { results, unfinished: { reason, bugs: order.filter((id) => results.every(({ bug }) => bug !== id)) } }
   })
 }
 
 const strengthOf = (
   properties: ReadonlyArray<Property>,
   bugs: ReadonlyArray<Bug>,
-  results: ReadonlyArray<Result>
+  { results, unfinished }: Measured
 ): Strength => {
   const ofProperties = properties.map(({ id }): OfProperty => {
     const violations = results.flatMap(({ bug, violations: all }) =>
@@ -99,7 +119,8 @@ const strengthOf = (
     runs: sumOf(results, ({ runs }) => runs),
     properties: ofProperties,
     notFound: ids.filter((id) => searched.has(id) && !found.has(id)),
-    notSearched: ids.filter((id) => !searched.has(id))
+    notSearched: ids.filter((id) => !searched.has(id) && unfinished?.bugs.includes(id) !== true),
+    ...(unfinished && { unfinished })
   }
 }
 
@@ -110,7 +131,7 @@ const propertyText = ({ finds, isExercised, violatedWithoutBug }: OfProperty): s
 }
 
 const strengthText = (strength: Strength, bugs: ReadonlyArray<Bug>, { file, runs, seed }: StrengthOptions): string => {
-  const { notFound, notSearched, properties } = strength
+  const { notFound, notSearched, properties, unfinished } = strength
   const found = new Set(properties.flatMap(({ finds }) => finds))
   const width = Math.max(...bugs.map(({ id }) => id.length)) + 2
   const section = (title: string, ids: Iterable<string>): ReadonlyArray<string> => {
@@ -129,12 +150,15 @@ const strengthText = (strength: Strength, bugs: ReadonlyArray<Bug>, { file, runs
     `The properties find ${found.size} of ${plural(found.size + notFound.length, "planted bug")}, ` +
       `in at most ${plural(runs, "run")} under each.`,
     ...(notSearched.length === 0 ? [] : [others]),
-    ...(command === undefined ? [] : [`For a counterexample: ${command}`])
+    ...(command === undefined ? [] : [`For a counterexample: ${command}`]),
+    ...(unfinished === undefined
+      ? []
+      : ["", `inconclusive: ${unfinished.reason}, and left ${plural(unfinished.bugs.length, "bug")} unsearched`])
   ].join("\n")
 }
 
-/** Returns false if a property is violated without a bug. Throws BadInput. */
-export const measureProperties = async (bugs: ReadonlyArray<Bug>, options: StrengthOptions): Promise<boolean> => {
+/** Returns the exit code, which is 1 if a property is violated without a bug. Throws BadInput. */
+export const measureProperties = async (bugs: ReadonlyArray<Bug>, options: StrengthOptions): Promise<number> => {
   const { properties: all = [] } = await loadChoice({ properties: options.file })
   const properties = all.filter(({ kind }) => kind !== "sometimes")
   if (properties.length === 0) {
@@ -142,5 +166,6 @@ export const measureProperties = async (bugs: ReadonlyArray<Bug>, options: Stren
   }
   const strength = strengthOf(properties, bugs, await searchAll(properties, bugs, options))
   console.log(options.json ? JSON.stringify(strength) : strengthText(strength, bugs, options))
-  return strength.properties.every(({ violatedWithoutBug }) => violatedWithoutBug === undefined)
+  if (strength.properties.some(({ violatedWithoutBug }) => violatedWithoutBug !== undefined)) return exitCodes.safety
+  return strength.unfinished === undefined ? exitCodes.held : exitCodes.unknown
 }

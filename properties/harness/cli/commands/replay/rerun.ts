@@ -6,7 +6,7 @@ import { partsOf } from "#harness/bugs/catalogue.ts"
 import type { Choice } from "#harness/checks/selection.ts"
 import { BadInput } from "#harness/files/bad-input.ts"
 import type { RunInput } from "#harness/generate/run-input.ts"
-import { judging, record, type Recorded } from "#harness/options/checks.ts"
+import { aboutChecks, judging, record, type Recorded, storedChoice } from "#harness/options/checks.ts"
 import { scriptChecks } from "#harness/options/script-checks.ts"
 import { runInputOf } from "#harness/saved/stored.ts"
 import { commandText } from "#harness/report/command-text.ts"
@@ -15,6 +15,7 @@ import { knownSecrets } from "#harness/secrets/known-secrets.ts"
 import { operatorProperties } from "#properties/operator.ts"
 import { externalOnly } from "#properties/kubernetes/replaced.ts"
 import type { Header } from "#traces/format.ts"
+import { idsOf } from "#harness/report/claims.ts"
 
 export interface ReplayFlags {
   readonly file: string
@@ -28,7 +29,7 @@ export interface ReplayFlags {
 }
 
 export type Violation = Pick<Broken, "id" | "kind" | "thrownBy">
-export type Source = Pick<Header, "bug" | "input" | "module" | "repeat" | "shrunk" | "why">
+export type Source = Pick<Header, "bug" | "input" | "module" | "repeat" | "selection" | "shrunk" | "why">
 
 interface Prepared {
   readonly input: RunInput
@@ -89,10 +90,20 @@ const checksFor = (
   return withNotedProperties(judging(parts, flags.choice).options, input)
 }
 
-export const prepared = (source: Source, violation: Violation | undefined, flags: ReplayFlags): Prepared => {
+/** An expectation of --properties replaces the stored one of its name, which the user may have edited since. */
+const withoutReplaced = (input: RunInput, { properties }: Choice): RunInput => {
+  const { script } = input
+  if (script?.expectations === undefined) return input
+  const given = idsOf(properties)
+  const expectations = script.expectations.filter(({ expectation }) => !given.has(`expect.${expectation.name}`))
+  return { ...input, script: { ...script, expectations } }
+}
+
+export const prepared = (source: Source, violation: Violation | undefined, given: ReplayFlags): Prepared => {
+  const flags = { ...given, choice: storedChoice(source, given.choice) }
   const { file } = flags
   const { bug } = source
-  const input = runInputOf(source.input, file)
+  const input = withoutReplaced(runInputOf(source.input, file), flags.choice)
   knownSecrets.add(input)
   const parts = bug === undefined ? undefined : partsOf(bug)
   if (bug !== undefined && parts === undefined) {
@@ -108,7 +119,7 @@ export const prepared = (source: Source, violation: Violation | undefined, flags
 
 /** With `violation`, only that property is checked, so that the run ends at the same event. */
 export const rerun = (source: Source, violation: Violation | undefined, flags: ReplayFlags): Recorded => {
-  const { bug, module, repeat, shrunk, why } = source
+  const { bug, module, repeat, selection, shrunk, why } = source
   const { input, lacksProperty, options } = prepared(source, violation, flags)
   if (lacksProperty) {
     throw new BadInput({
@@ -117,7 +128,7 @@ export const rerun = (source: Source, violation: Violation | undefined, flags: R
         `If you trust its module, run: ${commandWithProperties(source, flags)}`
     })
   }
-  const origin = { why, ...(module && { module }), ...(repeat && { repeat }) }
+  const origin = { why, ...aboutChecks(selection, module), ...(repeat && { repeat }) }
   return record(input, options, { ...origin, ...(bug !== undefined && { bug }), ...(shrunk && { shrunk }) }, violation)
 }
 
