@@ -7,7 +7,7 @@ import { type Invocation, type Invoked, invoke } from "#properties/testing/invoc
 const canary = new RegExp(`canary-|${btoa("canary")}`)
 
 /** A page has its data as gzip in base64. */
-const unpacked = (text: string): string =>
+export const unpacked = (text: string): string =>
   text.replace(/H4sI[A-Za-z0-9+/=]{20,}/g, (packed) => gunzipSync(Buffer.from(packed, "base64")).toString())
 
 export const hasCanary = (text: string): boolean => canary.test(unpacked(text))

@@ -3,8 +3,7 @@ import { spawnSync, type SpawnSyncOptions } from "node:child_process"
 import { mkdtempSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { format } from "node:util"
-import { escapeControls } from "#harness/report/terminal.ts"
+import { printedLine } from "#harness/cli/output.ts"
 import { packageFile } from "#harness/package-files.ts"
 import { shareLibrary } from "#harness/options/shared-library.ts"
 
@@ -36,7 +35,7 @@ export const inProcess = async (...args: ReadonlyArray<string>): Promise<Ended> 
   const { error, log } = console
   const printed = { stdout: "", stderr: "" }
   const printTo = (stream: keyof typeof printed) => (...values: ReadonlyArray<unknown>): void =>
-    void (printed[stream] += `${escapeControls(format(...values))}\n`)
+    void (printed[stream] += printedLine(values))
   Object.assign(console, { log: printTo("stdout"), error: printTo("stderr") })
   try {
     const status = await runCommandLine(args)

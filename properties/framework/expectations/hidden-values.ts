@@ -22,6 +22,16 @@ const hasReplacedValue = (value: unknown): boolean => {
   return Predicate.isObjectKeyword(value) && Object.values(value).some(hasReplacedValue)
 }
 
+/** A copy of a Secret's value may be in any field. True if the source names one that has a stand-in. */
+const namesReplacedField = (words: ReadonlySet<string>, value: unknown, isNamed = false): boolean => {
+  if (typeof value === "string") return isNamed && replacedValue.test(value)
+  if (Array.isArray(value)) return value.some((item) => namesReplacedField(words, item, isNamed))
+  if (!Predicate.isObjectKeyword(value)) return false
+  return Object.entries(value).some(
+    ([key, child]) => key !== "env" && key !== "managedFields" && namesReplacedField(words, child, words.has(key))
+  )
+}
+
 /** The stand-in of a Secret's value, as text or in base64. That of a JSON object is a JSON object. */
 export const isStandIn = (value: unknown): boolean => {
   if (typeof value !== "string") return false
@@ -53,11 +63,12 @@ export const hiddenValueTest = (source: string): ((object: ApiObject) => string 
     ...(readsEnv(source) || /\b(?:args|command)\b/.test(source) || (isOpen && /\benv\b/.test(source)) ? ["spec"] : []),
     ...(/last-applied|annotations\[[a-z]/.test(source) ? ["metadata"] : [])
   ]
+  const words = new Set(source.match(/\w+/g))
   return (object) => {
     if (object.kind === "Secret") return readsStandIn(source, object) ? secretReadText(object) : undefined
     const named = Object.entries(object.metadata.annotations ?? {}).filter(([key]) => source.includes(key))
     const values = [...fields.map((field) => Reflect.get(object, field)), ...named.map(([, value]) => value)]
-    if (!values.some(hasReplacedValue)) return undefined
+    if (!values.some(hasReplacedValue) && !namesReplacedField(words, Reflect.get(object, "spec"))) return undefined
     return `it reads a hidden value of ${nameOf(object)}; ${keepingFlags}`
   }
 }

@@ -10,6 +10,7 @@ import { verdictCommands } from "#harness/cli/verdict-commands.ts"
 import { reportFlags } from "#harness/options/shared-flags.ts"
 import { removeEarlierVerdicts } from "#harness/report/destinations.ts"
 import { knownSecrets } from "#harness/secrets/known-secrets.ts"
+import { openOutlet } from "#harness/processes/outlet.ts"
 
 /** Requested help goes to stdout. A usage error goes to stderr, with a pointer to the help. */
 const presenterFor = (isVerbose: boolean): CliOutput.Presenter => ({
@@ -40,7 +41,7 @@ const exitCode = (exit: Exit.Exit<void, unknown>): number => {
   }
   if (CliError.isCliError(error)) return error._tag === "ShowHelp" && error.errors.length === 0 ? 0 : 64
   console.error("plimsoll: internal error; please report this bug with the command that caused it")
-  console.error(error instanceof Error ? knownSecrets.mask(String(error.stack)) : error)
+  console.error(error instanceof Error ? error.stack : error)
   return 4
 }
 
@@ -76,6 +77,7 @@ const removeVerdictsNamedIn = ([name, ...args]: ReadonlyArray<string>): void => 
 
 export const runCommandLine = async (args: ReadonlyArray<string>): Promise<number> => {
   knownSecrets.clear()
+  openOutlet(args.includes("--secret-values"))
   const exit = await Effect.runPromiseExit(
     requireSeparator(args).pipe(
       Effect.andThen(requireClientSeparator(args)),
@@ -85,5 +87,8 @@ export const runCommandLine = async (args: ReadonlyArray<string>): Promise<numbe
     ))
   const code = exitCode(exit)
   if (code !== 0 && Exit.isFailure(exit) && !(Cause.squash(exit.cause) instanceof ExitWith)) removeVerdictsNamedIn(args)
+  // A test runs several command lines in one process.
+  knownSecrets.clear()
+  openOutlet(false)
   return code
 }

@@ -6,6 +6,7 @@ import { writeSync } from "node:fs"
 import { format } from "node:util"
 import { escapeControls } from "#harness/report/terminal.ts"
 import { describeFileError, errorCode } from "#harness/files/bad-input.ts"
+import { shownText } from "#harness/processes/outlet.ts"
 
 /** A reader that closes the pipe, as `head` does, is no error: the command still ends with its verdict. */
 const onWriteError = (error: unknown): void => {
@@ -14,9 +15,13 @@ const onWriteError = (error: unknown): void => {
   process.exit(64)
 }
 
+/** One call of `console.log` or `console.error`, as it is printed. */
+export const printedLine = (values: ReadonlyArray<unknown>): string =>
+  `${escapeControls(shownText(format(...values)))}\n`
+
 export const guardOutput = (): void => {
-  console.log = (...values) => void process.stdout.write(`${escapeControls(format(...values))}\n`)
-  console.error = (...values) => void process.stderr.write(`${escapeControls(format(...values))}\n`)
+  console.log = (...values) => void process.stdout.write(printedLine(values))
+  console.error = (...values) => void process.stderr.write(printedLine(values))
   process.stdout.on("error", onWriteError)
   process.stderr.on("error", () => {})
   try {

@@ -11,6 +11,7 @@ import { reportFlags } from "#harness/options/shared-flags.ts"
 import { commandText, type Value } from "#harness/report/command-text.ts"
 import { BadInput, probeDirectory, probeFile } from "#harness/report/outcome.ts"
 import type { Concluded, Report } from "#harness/report/report.ts"
+import { openOutlet } from "#harness/processes/outlet.ts"
 
 export interface ModesOfCommand {
   readonly name: string
@@ -83,6 +84,7 @@ export const runMode = async (command: ModesOfCommand, request: Request, host: H
   const owner = `${mode.name} ${given[command.filesKey ?? ""] ?? ""}`.trimEnd()
   const out = new OutputDirectory(options.out, owner, inputs)
   out.keepsSecretValues = flags["secretValues"] === true
+  openOutlet(out.keepsSecretValues)
   if (host.isInTest !== true) out.retireEarlier()
   const { keepContentsInPages } = await import("#harness/report/page-contents.ts")
   keepContentsInPages(flags["keepContents"] === true)

@@ -6,9 +6,10 @@ import { Stalled } from "#harness/processes/stall.ts"
 import { stuckWorkerCode } from "#harness/processes/stuck-callback.ts"
 import { listenToParent, sendToParent, type WorkerOptions, workerProcess } from "#harness/processes/worker.ts"
 import { BadInput } from "#harness/files/bad-input.ts"
+import { type OutletState, outletState, restoreOutlet } from "#harness/processes/outlet.ts"
 
 type Request<Setup, Task> =
-  | { readonly type: "setup"; readonly setup: Setup }
+  | { readonly type: "setup"; readonly setup: Setup; readonly outlet: OutletState }
   | { readonly type: "task"; readonly id: number; readonly task: Task }
   | { readonly type: "stop" }
 
@@ -50,7 +51,7 @@ const taskWorker = <Task, Result>(
     }
     const worker = yield* workerProcess({ ...options, onMessage })
     const send: (request: Request<unknown, Task>) => void = worker.send
-    send({ type: "setup", setup: options.setup })
+    send({ type: "setup", setup: options.setup, outlet: outletState() })
     const ended = Effect.flatMap(worker.ended, (status): Effect.Effect<undefined, BadInput> => {
       if (status.code === stuckWorkerCode) {
         return Effect.fail(new BadInput({ message: "a callback of one of your properties has not returned" }))
@@ -138,6 +139,7 @@ export const performTasks = <Setup, Task, Result>(
     let prepared: ReturnType<typeof prepare>
     let stop = new AbortController()
     const parentIsGone = yield* listenToParent((request: Request<Setup, Task>) => {
+      if (request.type === "setup") restoreOutlet(request.outlet)
       if (request.type === "stop") return stop.abort()
       if (request.type === "setup") {
         prepared = prepare(request.setup)

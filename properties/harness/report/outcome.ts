@@ -7,6 +7,7 @@ import { Schema } from "effect"
 import { BadInput, describeFileError } from "#harness/files/bad-input.ts"
 import { readText } from "#harness/files/text.ts"
 import { packageFile, version } from "#harness/package-files.ts"
+import { refuseSecretValues, shownText } from "#harness/processes/outlet.ts"
 
 export { BadInput, readText, version }
 
@@ -21,7 +22,7 @@ export type Verdict = keyof typeof exitCodes
 export const fileNameOf = (id: string): string => id.replace(/[^\w.-]+/g, "-").replace(/^[.-]+/, "").slice(0, 100)
 
 /** Writes a file and the directories above it. Only its owner can read a private file. */
-export const writeText = (file: string, text: string | Uint8Array, isPrivate = false): void => {
+export const writeBytes = (file: string, text: string | Uint8Array, isPrivate = false): void => {
   try {
     mkdirSync(dirname(file), { recursive: true })
     if (isPrivate && existsSync(file)) chmodSync(file, 0o600)
@@ -32,6 +33,16 @@ export const writeText = (file: string, text: string | Uint8Array, isPrivate = f
     throw new BadInput({ message: `cannot write ${file}: ${describeFileError(error)}` })
   }
 }
+
+/** Writes a trace, a scenario or another file that must stay exact. Throws BadInput if it has a Secret's value. */
+export const writeText = (file: string, text: string | Uint8Array, isPrivate = false): void => {
+  if (typeof text === "string") refuseSecretValues(file, text)
+  writeBytes(file, text, isPrivate)
+}
+
+/** Writes a report, a page or a log, in which the values of Secrets are masked. */
+export const writeShown = (file: string, text: string, isPrivate = false): void =>
+  writeBytes(file, shownText(text), isPrivate)
 
 /** Creates the directory of --out, which git then ignores. One that exists may have the user's files, so it stays. */
 export const createOutDirectory = (directory: string): void => {

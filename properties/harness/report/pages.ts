@@ -1,7 +1,7 @@
 /** Writes the HTML pages of traces. */
 import type { Link } from "#harness/explain/link.ts"
 import { chainOfTrace } from "#harness/explain/subjects.ts"
-import { writeText } from "#harness/report/outcome.ts"
+import { writeShown } from "#harness/report/outcome.ts"
 import { describeViolation } from "#harness/report/violation.ts"
 import { type ShownTrace, tracePage } from "#harness/report/pages/trace-page.ts"
 import { withoutSecretValues } from "#harness/report/secret-values.ts"
@@ -20,6 +20,6 @@ export const writeTracePage = (file: string, trace: ShownTrace, isPrivate = fals
     : { ...trace.header, broke: { ...broke, ...describeViolation({ ...broke, id: broke.id }) } }
   const shown = withoutContents(withoutSecretValues({ ...trace, header }))
   const chain = trace.at === undefined ? chainOfTrace(shown) : []
-  writeText(file, tracePage({ ...shown, chain }), isPrivate || holdsSecret(trace))
+  writeShown(file, tracePage({ ...shown, chain }), isPrivate || holdsSecret(trace))
   return chain
 }

@@ -7,7 +7,7 @@ import { indexPageOf } from "#harness/report/index-page.ts"
 import { jsonOf } from "#harness/report/json.ts"
 import { junitOf } from "#harness/report/junit.ts"
 import { markdownOf } from "#harness/report/markdown.ts"
-import { probeDirectory, usageExitCode, writeText } from "#harness/report/outcome.ts"
+import { probeDirectory, usageExitCode, writeShown } from "#harness/report/outcome.ts"
 import { writtenIfPossible } from "#harness/report/output-directory.ts"
 import type { Concluded } from "#harness/report/report.ts"
 import { sarifOf } from "#harness/report/sarif.ts"
@@ -29,7 +29,7 @@ const writeIndex = (concluded: Concluded, { createsOut, out }: PublishOptions): 
   if (!createsOut && findings.every(({ waiver }) => waiver !== undefined) && !existsSync(out)) return undefined
   return writePage(join(out, "index.html"), (path) => {
     probeDirectory(out)
-    writeText(path, indexPageOf(concluded, out), isPrivate)
+    writeShown(path, indexPageOf(concluded, out), isPrivate)
   })
 }
 
@@ -53,7 +53,7 @@ export const writeReportFiles = (concluded: Concluded, options: Destinations): b
     if (file === undefined) continue
     const write = (): void => {
       if (wasRead(file)) throw new BadInput({ message: `${file} is an input of this command; name another file` })
-      writeText(file, render(concluded), concluded.report.isPrivate)
+      writeShown(file, render(concluded), concluded.report.isPrivate)
     }
     if (writtenIfPossible(file, write) === undefined) isComplete = false
   }

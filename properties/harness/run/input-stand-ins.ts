@@ -3,6 +3,7 @@
  * The simulator treats a stand-in as it treats the value, so the new input repeats the run.
  */
 import type { ExternalInput, RunInput } from "#harness/generate/run-input.ts"
+import { Copies } from "#harness/secrets/copies.ts"
 import { KnownSecrets } from "#harness/secrets/known-secrets.ts"
 import { StandIns } from "#harness/secrets/stand-ins.ts"
 import { mapChildren, mapSecrets } from "#harness/secrets/values.ts"
@@ -12,7 +13,8 @@ const isOfClient = ({ type }: ExternalInput): boolean => ["request", "webhook", 
 
 export class InputStandIns {
   readonly #known = new KnownSecrets()
-  readonly #standIns = new StandIns((value, encoding) => this.#known.addValue(value, encoding))
+  readonly #standIns = new StandIns((...value) => this.#known.addValue(...value))
+  readonly #copies = new Copies(this.#known, this.#standIns)
 
   /** Replaces the values of the Secrets at any depth, and remembers them. */
   inSecrets<T>(data: T): T {
@@ -30,7 +32,7 @@ export class InputStandIns {
 
   /** Replaces the remembered values where a program has copied them, such as in its log or in another object. */
   inCopies<T>(data: T): T {
-    return this.#known.maskAll(data, (copy) => this.#standIns.forCopy(copy))
+    return this.#known.maskAll(this.#copies.replacedIn(data), (copy) => this.#standIns.forCopy(copy))
   }
 
   /** For a log that is written one input at a time. */

@@ -3,6 +3,7 @@ import { refusePoliciesOnValues, type SecretOptions, withStandIns } from "#harne
 import type { Scenario } from "#harness/scenario.ts"
 import { secretsOf } from "#harness/scenario/kubectl/secrets.ts"
 import { knownSecrets } from "#harness/secrets/known-secrets.ts"
+import { noteGiven } from "#harness/processes/outlet.ts"
 import { SecretTranslation } from "#harness/secrets/translation.ts"
 
 /** Throws BadInput. */
@@ -15,6 +16,7 @@ export const scenarioWithStandIns = (
   const invocations = [...written.invocations.values()]
   const ofKubectl = invocations.flatMap(secretsOf)
   knownSecrets.add([written.application.objects, ofKubectl.map((object) => ({ resource: "secrets", object }))])
+  for (const secret of ofKubectl) noteGiven({ ...Object(secret), kind: "Secret" })
   if (kept.keepsValues) return withStandIns(written, options)
 
   const secrets = new SecretTranslation()

@@ -7,6 +7,7 @@ import { loadCorpus, saveEntry } from "#harness/search/corpus-directory.ts"
 import { search } from "#harness/search/loop.ts"
 import type { Plan } from "#harness/search/plan.ts"
 import type { Session } from "#harness/search/session.ts"
+import { writtenIfPossible } from "#harness/report/output-directory.ts"
 
 export const searchSelected = async (plan: Plan, sought: Options, session: Session): Promise<void> => {
   if (plan.search === undefined) return
@@ -39,7 +40,10 @@ export const playCampaign = async (
     // A planted bug's runs depend on their index alone, so any number of shards finds it in the same run.
     followsEarlierRuns: plan.bug === undefined,
     examples: plan.examples ? wholeCorpus(runs) : [],
-    kept: corpus && { loaded: loadCorpus(corpus), save: (entry) => saveEntry(corpus, entry) }
+    kept: corpus && {
+      loaded: loadCorpus(corpus),
+      save: (entry) => void writtenIfPossible(corpus.directory, () => saveEntry(corpus, entry))
+    }
   }
   await search(new CampaignRuns(options, session), session)
 }

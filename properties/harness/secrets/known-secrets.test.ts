@@ -53,3 +53,26 @@ it("masks a Secret of the largest size that repeats one character, also in a lon
   secrets.addValue(value)
   expect(secrets.mask(`${value}aaa, ${value.slice(1)}…, aaaa.`)).toBe("(hidden), (hidden)…, aaaa.")
 })
+
+it.each([
+  ["postgres://shop:p%40ss-4711@db:5432/shop", "p@ss-4711"],
+  ["shop:pass-4711@tcp(db:3306)/shop", "pass-4711"],
+  ["Server=db;Password=pass-4711;Encrypt=true", "pass-4711"],
+  ["https://example.com/hook?user=shop&token=pass-4711&a=b", "pass-4711"],
+  ['{"auths":{"example.com":{"password":"pass 4711"}}}', "pass 4711"],
+  ["Bearer pass-4711", "pass-4711"]
+])("masks the password inside %s", (value, inner) => {
+  const secrets = new KnownSecrets()
+  secrets.addValue(value)
+  expect(secrets.maskCertain(`shop has ${inner}.`)).toBe("shop has (hidden).")
+})
+
+it("does not take a setting inside a file, a certificate or a part of a name for a certain copy", () => {
+  const certificate = "-----BEGIN CERTIFICATE-----\nMIIBszCCAVmgAwIBAgIU\n-----END CERTIFICATE-----"
+  const secrets = new KnownSecrets()
+  const values = { "values.yaml": "pullPolicy: IfNotPresent\n", "ca.crt": certificate, database: "shop-orders" }
+  secrets.add({ kind: "Secret", metadata: {}, stringData: values })
+  secrets.addNamesOf({ metadata: { name: "shop-orders-db" } })
+  const text = `IfNotPresent ${btoa(certificate)} shop-orders-db`
+  expect(secrets.maskCertain(text)).toBe(text)
+})

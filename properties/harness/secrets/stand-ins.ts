@@ -23,7 +23,7 @@ const isJsonObject = (bytes: Buffer): boolean => {
 export const embeddedStandIn =
   /\{"stand-in-\d+":\{\}\}|stand-in-\d+|(?:c3RhbmQtaW4t|eyJzdGFuZC1pbi)[A-Za-z0-9+/]*={0,2}/g
 
-type OnValue = (value: string, encoding: "base64" | "utf8") => void
+type OnValue = (value: string, encoding: "base64" | "utf8", key: string) => void
 
 export class StandIns {
   /** By the bytes of the value, one to a character. */
@@ -88,7 +88,8 @@ export class StandIns {
       this.#kept.add(/stand-in-\d+/.exec(text)![0])
       return value
     }
-    if (!isAnnotation(pointer)) this.#onValue(value, isBase64Field(pointer) ? "base64" : "utf8")
+    const key = pointer.split("/").at(-1)!
+    if (!isAnnotation(pointer)) this.#onValue(value, isBase64Field(pointer) ? "base64" : "utf8", key)
     if (!isBase64Field(pointer)) return this.#forBytes(Buffer.from(value))
     if (isBase64(value)) return btoa(this.#forBytes(Buffer.from(value, "base64")))
     // The API server names the position of the first invalid character.

@@ -10,6 +10,7 @@ import { withStandIns } from "#harness/manifests/application/secrets.ts"
 import { loadScenario } from "#harness/modes/scenario/load.ts"
 import { checksOf } from "#harness/modes/scenario/play.ts"
 import { Settings } from "#harness/scenario/schema.ts"
+import { openOutlet } from "#harness/processes/outlet.ts"
 
 const caller = "Cluster.layer()"
 const settings = Object.keys(Settings.fields).filter((key) => !leftOut.some((other) => other === key))
@@ -37,6 +38,7 @@ const pathOf = (given: string | URL): string => (given instanceof URL ? fileURLT
 export const openSession = async (options: LayerOptions): Promise<Session> => {
   asBadInput(() => option.validateOptions(caller, options, optionTypes))
   const { later, out = "plimsoll-out", properties, secretValues = false, trace, ...given } = options
+  openOutlet(secretValues)
   const own = Array.isArray(properties) ? properties : undefined
   const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name: given.namespace ?? "default" } }
   const value = plainData({

@@ -1,5 +1,6 @@
 /** Gives the Secrets of an application stand-ins before it runs, so that no file of the run holds their values. */
 import type { Script, ScriptObject, Step } from "#model/events/steps.ts"
+import { isDefinition } from "#model/kinds/catalogue.ts"
 import type { Prepared } from "#harness/manifests/application/prepare.ts"
 import type { PropertySource } from "#harness/options/property-source.ts"
 import { noteContents } from "#harness/report/page-contents.ts"
@@ -7,13 +8,14 @@ import { readText } from "#harness/files/text.ts"
 import type { Manifest } from "#harness/manifests/render/manifest.ts"
 import { KnownSecrets, knownSecrets } from "#harness/secrets/known-secrets.ts"
 import { StandIns } from "#harness/secrets/stand-ins.ts"
-import { isSecretObject, mapSecrets, valuesWrittenId } from "#harness/secrets/values.ts"
+import { isSecretObject, mapChildren, mapSecrets, valuesWrittenId } from "#harness/secrets/values.ts"
 import { subjectOf } from "#harness/run/script/apply.ts"
 import { ExportedContents, mayReadContents } from "#harness/manifests/application/exported-contents.ts"
 import { withoutQuotedValues } from "#harness/secrets/quoted-values.ts"
 import { readsData } from "#properties/framework/expectations/hidden-values.ts"
 import { BadInput } from "#harness/files/bad-input.ts"
-import { copiesReplacer } from "#harness/secrets/copies.ts"
+import { Copies } from "#harness/secrets/copies.ts"
+import { noteRemaining } from "#harness/processes/outlet.ts"
 import { valuesAt } from "#harness/manifests/application/objects.ts"
 
 interface Given extends Pick<Prepared, "application" | "warnings">, Partial<Pick<Prepared, "sources">> {
@@ -59,10 +61,12 @@ const contentsHider = (
   return (object) => (isExported(object) ? replace(object) : object)
 }
 
+const appliedBy = (steps: ReadonlyArray<Step> = []): ReadonlyArray<ScriptObject> =>
+  steps.flatMap((step) => (step.type === "apply" ? (step.objects ?? []) : []))
+
 /** The API server would give such a policy the stand-ins. Throws BadInput. */
 export const refusePoliciesOnValues = (objects: ReadonlyArray<ScriptObject>, steps: ReadonlyArray<Step> = []): void => {
-  const later = steps.flatMap((step) => (step.type === "apply" ? (step.objects ?? []) : []))
-  const policy = [...objects, ...later].find((object) => {
+  const policy = [...objects, ...appliedBy(steps)].find((object) => {
     const resources = valuesAt(object, "spec.matchConstraints.resourceRules.resources").map(({ value }) => value)
     const isForSecrets = resources.flat().some((resource) => resource === "secrets" || resource === "*")
     return object.kind.endsWith("AdmissionPolicy") && isForSecrets && readsData(JSON.stringify(object.spec))
@@ -80,7 +84,16 @@ export const withStandIns = <T extends Given>(given: T, { needsCopies = false, .
   noteContents([application.objects, steps])
   const withoutContents = contentsHider(given, { files, keepsContents, keepsValues, needsValues, standIns })
   const stays = keepsValues || needsValues
-  const withoutCopies = copiesReplacer(keepsValues || needsCopies ? [] : [application.objects, steps], standIns)
+  const copied = new KnownSecrets()
+  if (!keepsValues && !needsCopies) copied.add([application.objects, application.helm, steps])
+  for (const object of application.objects) copied.addNamesOf(object)
+  const copies = new Copies(copied, standIns)
+  const definitions = [...application.objects, ...appliedBy(steps)].filter(isDefinition)
+  const notingRemaining = <Data>(data: Data): Data => {
+    if (typeof data === "string") copied.commonPasswordsIn(data).forEach(noteRemaining)
+    else if (!copied.isEmpty && !isSecretObject(data)) mapChildren(data, notingRemaining)
+    return data
+  }
   const replacedValues = new KnownSecrets()
   const subjects = new Set<string>()
   const replaced = (secret: unknown): unknown => {
@@ -94,13 +107,17 @@ export const withStandIns = <T extends Given>(given: T, { needsCopies = false, .
   const inObject = <Item extends ScriptObject>(object: Item): Item => {
     knownSecrets.addNamesOf(object)
     if (isSecretObject(object)) return object
-    // A definition may validate any field of a custom object.
-    const isBuiltIn = !object.apiVersion.includes(".")
-    return isBuiltIn ? withoutCopies(withoutContents(object)) : withoutContents(object)
+    return notingRemaining(copies.replacedInObject(withoutContents(object), definitions))
   }
   const inStep = (step: Step): Step => {
-    if (step.type === "patch" && step.target.resource !== "secrets") return withoutCopies(step)
-    return step.type === "apply" && step.objects !== undefined ? { ...step, objects: step.objects.map(inObject) } : step
+    if (step.type === "patch" && step.target.resource !== "secrets") return copies.replacedIn(step)
+    if (step.type !== "apply") return step
+    const { helm, objects } = step
+    return {
+      ...step,
+      ...(objects && { objects: objects.map(inObject) }),
+      ...(helm && { helm: copies.replacedIn(helm) })
+    }
   }
   const inManifest = (manifest: Manifest): Manifest => ({
     ...manifest,
@@ -111,7 +128,7 @@ export const withStandIns = <T extends Given>(given: T, { needsCopies = false, .
     application: {
       ...application,
       objects: mapSecrets(application.objects.map(inObject), replaced),
-      ...(application.helm && { helm: mapSecrets(application.helm, replaced) })
+      ...(application.helm && { helm: mapSecrets(copies.replacedIn(application.helm), replaced) })
     },
     ...(steps && { steps: withoutQuotedValues(mapSecrets(steps.map(inStep), replaced), replacedValues) }),
     ...(checks && { checks: withoutQuotedValues(checks, replacedValues) }),

@@ -35,7 +35,6 @@ import { isHook } from "#harness/objects/tools.ts"
 import { isChart } from "#harness/manifests/render/helm.ts"
 import type { Manifest } from "#harness/manifests/render/manifest.ts"
 import { withSopsStandIns } from "#harness/manifests/render/sops.ts"
-import { knownSecrets } from "#harness/secrets/known-secrets.ts"
 
 const releaseName_max = 53
 
@@ -82,8 +81,6 @@ const valuesOf = (declaration: Manifest, context: Context): Pick<ChartRelease, "
       if (fieldOf(reference, "optional") !== true) context.refuse(`there is no key ${name}; add it`)
       continue
     }
-    if (textAt(reference, "kind") === "Secret")
-      knownSecrets.add({ resource: "secrets", object: { stringData: { text } } })
     if (target === undefined) {
       const value = valuesIn(text, name)
       values.push(value)

@@ -4,6 +4,7 @@ import { badInputAt, childOf, type Located, type Path } from "#harness/files/doc
 import { asApplied, isRecreatedFrom, type ManifestObject } from "#harness/objects/exported.ts"
 import { isHook } from "#harness/objects/tools.ts"
 import { withoutSops } from "#harness/manifests/render/sops.ts"
+import { noteGiven } from "#harness/processes/outlet.ts"
 import { plural } from "#harness/counts.ts"
 
 /** MaxGeneratedNameLength. */
@@ -73,6 +74,7 @@ export const objectsIn = (at: Located): ReadonlyArray<Manifest> => {
     throw badInputAt(at, [], `expected a Kubernetes object, found ${found}`)
   }
   const { kind, apiVersion, items, metadata } = value
+  noteGiven(value)
   if (kind === undefined && Array.isArray(value["steps"]) && "manifests" in value) {
     throw badInputAt(
       at,

@@ -3,6 +3,7 @@ import { Predicate } from "effect"
 import { lastApplied, storedIn } from "#harness/run/script/last-applied.ts"
 import { manifestAnnotations } from "#harness/secrets/content-stand-ins.ts"
 import { knownSecrets } from "#harness/secrets/known-secrets.ts"
+import { noteGiven } from "#harness/processes/outlet.ts"
 
 const mapValues = (record: object, change: (value: unknown, key: string) => unknown): Record<string, unknown> =>
   Object.fromEntries(Object.entries(record).map(([key, value]) => [key, change(value, key)]))
@@ -45,6 +46,7 @@ export class NumberedStandIns {
   }
 
   applyTo<O extends { readonly kind: string }>(object: O): O {
+    noteGiven(object)
     const masked = this.#withStandIns(object) as O & Annotated
     const manifest = storedIn((object as Annotated).metadata)
     if (!Predicate.isObject(manifest)) return masked

@@ -11,7 +11,7 @@ import { version } from "#harness/package-files.ts"
 import { statusOf } from "#harness/report/claims.ts"
 import { commandText } from "#harness/report/command-text.ts"
 import { conclude } from "#harness/report/conclude.ts"
-import { writeText } from "#harness/report/outcome.ts"
+import { writeShown } from "#harness/report/outcome.ts"
 import { writtenIfPossible } from "#harness/report/output-directory.ts"
 import { type Finding, optionalRow, type Report } from "#harness/report/report.ts"
 import { verdictWords } from "#harness/report/terminal.ts"
@@ -177,7 +177,7 @@ export const conformanceOf = (report: Report, checked: Checked, specUrl: string)
 /** Writes a page, and adds its path to the report. */
 export const withPage = (report: Report, name: string, content: Conformance, { out }: ModeContext): Report => {
   const conformance = knownSecrets.maskAll(content)
-  const page = writePage(out.pathsFor(name).page, (path) => writeText(path, conformancePage(conformance)))
+  const page = writePage(out.pathsFor(name).page, (path) => writeShown(path, conformancePage(conformance)))
   return {
     ...report,
     facts: [...report.facts, ...optionalRow("Conformance", page)],

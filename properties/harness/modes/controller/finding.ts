@@ -23,7 +23,8 @@ import { duration, plural } from "#harness/report/terminal.ts"
 import { writePageBeside } from "#harness/report/write-pages.ts"
 import { faultText } from "#harness/scenario/controller-faults.ts"
 import { type ControllerCounterexample, controllerScenarioText } from "#harness/scenario/write.ts"
-import { knownSecrets } from "#harness/secrets/known-secrets.ts"
+import { Copies } from "#harness/secrets/copies.ts"
+import { KnownSecrets, knownSecrets } from "#harness/secrets/known-secrets.ts"
 import { refText } from "#properties/framework/object-ref.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 import type { TrialPlan } from "#harness/modes/controller/trials/trial.ts"
@@ -138,8 +139,11 @@ const withScenarioStandIns = (
     return secret
   })
   const standIns = new StandIns()
+  const copied = new KnownSecrets()
+  copied.add(given)
+  const copies = new Copies(copied, standIns)
   const replaced = <T>(data: T): T =>
-    mapSecrets(data, (secret) => (names.has(nameOf(secret)) ? standIns.applyTo(secret) : secret))
+    mapSecrets(copies.replacedIn(data), (secret) => (names.has(nameOf(secret)) ? standIns.applyTo(secret) : secret))
   const { set = [] } = found.chart
   return {
     ...found,

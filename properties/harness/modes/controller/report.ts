@@ -6,7 +6,7 @@ import { clockFact, notCheckedOnClock, repairWarnings } from "#harness/modes/con
 import { doubtfulText, isDoubtful } from "#harness/modes/controller/doubtful.ts"
 import type { ControllerFlags } from "#harness/modes/controller/flags.ts"
 import { clockOf, type Program } from "#harness/external/program.ts"
-import { writeText } from "#harness/report/outcome.ts"
+import { writeShown } from "#harness/report/outcome.ts"
 import { writtenIfPossible } from "#harness/report/output-directory.ts"
 import { writtenFinding } from "#harness/modes/controller/finding.ts"
 import type { ControllerInput } from "#harness/modes/controller/input.ts"
@@ -122,7 +122,7 @@ const writtenLog = ({ baseline: { first } }: Campaign, { out }: ModeContext): st
   )
   if (lines.length === 0) return undefined
   const path = out.pathsFor("controller").log
-  return writtenIfPossible(path, () => writeText(path, lines.join(""), true))
+  return writtenIfPossible(path, () => writeShown(path, lines.join(""), true))
 }
 
 const scheduleHint = (created: Campaign["baseline"]["created"]): string => {

@@ -9,7 +9,7 @@ import type { ModelCheckFlags } from "#harness/modes/model-check/flags.ts"
 import { modelReport, qualifiedId, type Searched } from "#harness/modes/model-check/report.ts"
 import { counterexamplePage } from "#harness/modes/model-check/counterexample-page.ts"
 import { runYielding } from "#harness/processes/slices.ts"
-import { writeText } from "#harness/report/outcome.ts"
+import { writeShown } from "#harness/report/outcome.ts"
 import type { Report } from "#harness/report/report.ts"
 import { writePage } from "#harness/report/write-pages.ts"
 import { type Report as SearchResult, slicedSearch } from "#harness/model-check/explore.ts"
@@ -46,7 +46,7 @@ const withPages = (scope: Scope, { verdicts }: SearchResult, { out }: ModeContex
     const file = out.pathsFor(qualifiedId(scope.name, verdict)).page
     return {
       ...verdict,
-      page: writePage(file, (path) => writeText(path, counterexamplePage(scope, verdict, counterexample)))
+      page: writePage(file, (path) => writeShown(path, counterexamplePage(scope, verdict, counterexample)))
     }
   })
 

@@ -12,7 +12,6 @@ import { secretsOf } from "#harness/scenario/kubectl/secrets.ts"
 import { directoryAt } from "#harness/scenario/paths.ts"
 import type { ScenarioFile } from "#harness/scenario/schema.ts"
 import { documentText, pathFrom } from "#harness/scenario/write.ts"
-import { addWordsOf } from "#harness/secrets/copies.ts"
 import { KnownSecrets, knownSecrets } from "#harness/secrets/known-secrets.ts"
 import { embeddedStandIn, StandIns } from "#harness/secrets/stand-ins.ts"
 import { mapSecrets } from "#harness/secrets/values.ts"
@@ -43,10 +42,7 @@ const spellsOutValue = ({ invocations, steps }: Scenario): boolean =>
  */
 const withoutSecretValues = (fields: object, { run, scenario }: Smaller, written: Scenario): object | undefined => {
   const values = new KnownSecrets()
-  const standIns = new StandIns((value, encoding) => {
-    values.addValue(value, encoding)
-    addWordsOf(Buffer.from(value, encoding).toString(), values)
-  })
+  const standIns = new StandIns((...value) => values.addValue(...value))
   const replace = (secret: unknown): unknown => standIns.applyTo(secret)
   mapSecrets([written.application.objects, written.steps], replace)
   for (const object of written.application.objects) values.addNamesOf(object)

@@ -4,7 +4,7 @@ import { join, resolve } from "node:path"
 import { isNodeAgent } from "#model/events/replaceable.ts"
 import { prepare, type Prepared } from "#harness/manifests/application/prepare.ts"
 import { requirePosix } from "#harness/processes/posix.ts"
-import { BadInput, readText, writeText } from "#harness/report/outcome.ts"
+import { BadInput, readText, writeBytes } from "#harness/report/outcome.ts"
 import { runSession } from "#harness/modes/serve/session.ts"
 import { serveReport } from "#harness/modes/serve/report.ts"
 import { plural } from "#harness/report/terminal.ts"
@@ -84,7 +84,7 @@ export const serveCluster = async (given: ServeFlags, context: ModeContext): Pro
     onReady: async (server, cluster) => {
       await createObjects(cluster, prepared, profile === "cluster")
       ownRequests = cluster.requests
-      writeText(kubeconfig, kubeconfigOf(server), true)
+      writeBytes(kubeconfig, kubeconfigOf(server), true)
       const skipped = prepared.kindsWithoutDefinition
         .map((kind) => `skipped, because the manifests lack their CustomResourceDefinition: ${kind}`)
       for (const note of [...prepared.notes, ...skipped]) say(`Note: ${note}`)

@@ -7,6 +7,7 @@
 import { createHash } from "node:crypto"
 import { gunzipSync, gzipSync } from "node:zlib"
 import { readBuiltFile } from "#harness/files/built-file.ts"
+import { shownText } from "#harness/processes/outlet.ts"
 
 /** A file of dist/viewer/. Each folder of traces/viewer/ with a main.tsx is built to NAME.js and NAME.css. */
 export const viewerFile = (name: string): Buffer => readBuiltFile(`viewer/${name}`)
@@ -14,7 +15,8 @@ export const viewerFile = (name: string): Buffer => readBuiltFile(`viewer/${name
 export const escapeHtml = (text: string): string => text.replace(/[&<>"']/g, (one) => `&#${one.charCodeAt(0)};`)
 
 /** Encodes a value for `readBlock` of traces/viewer/blocks.ts. */
-export const encodeBlock = (value: unknown): string => gzipSync(JSON.stringify(value), { level: 4 }).toString("base64")
+export const encodeBlock = (value: unknown): string =>
+  gzipSync(shownText(JSON.stringify(value)), { level: 4 }).toString("base64")
 
 const hashOf = (script: string | Buffer): string => `'sha256-${createHash("sha256").update(script).digest("base64")}'`
 

@@ -51,8 +51,11 @@ export const patchTextOf = ({ name, value = "" }: Flag, directory: string): stri
 export const secretsOf = (line: CommandLine): ReadonlyArray<unknown> => {
   const { directory, read } = line
   if (createsSecret(line)) {
-    const values = read.flags.flatMap((flag) => valuesOf(flag, directory))
-    return values.map((value) => ({ data: { value: value.toString("base64") } }))
+    return read.flags.flatMap((flag) => {
+      // The key tells a password from a setting.
+      const key = flag.name === "--from-literal" ? (flag.value ?? "").split("=")[0]! : flag.name
+      return valuesOf(flag, directory).map((value) => ({ data: { [key]: value.toString("base64") } }))
+    })
   }
   const texts = patchesSecret(line) ? read.flags.flatMap((flag) => patchTextOf(flag, directory) ?? []) : []
   const patches = texts.flatMap((text) => documentsIn(() => text, "the patch") ?? [])

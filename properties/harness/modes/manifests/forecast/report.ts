@@ -18,7 +18,8 @@ import type { ModeContext } from "#harness/options/mode.ts"
 import { addedCases, claimsOf } from "#harness/report/claims.ts"
 import { commandText } from "#harness/report/command-text.ts"
 import { reasonsOf } from "#harness/report/conclude.ts"
-import { writeText } from "#harness/report/outcome.ts"
+import { writeBytes } from "#harness/report/outcome.ts"
+import { refuseSecretValues } from "#harness/processes/outlet.ts"
 import { writtenIfPossible } from "#harness/report/output-directory.ts"
 import { type Claim, type Finding, findingOf, listed, optionalRow, type Report } from "#harness/report/report.ts"
 import { duration } from "#harness/report/terminal.ts"
@@ -83,7 +84,10 @@ const writeTrace = (
   const text = `${encodeHeader({ ...header, isInputOnly: true, input })}\n${encodeFooter(0)}\n`
   const isLarge = text.length > plainTrace_max
   const file = out.pathsFor(name).trace + (isLarge ? ".gz" : "")
-  return writtenIfPossible(file, () => writeText(file, isLarge ? gzipSync(text, { level: 1 }) : text, true))
+  return writtenIfPossible(file, () => {
+    refuseSecretValues(file, text)
+    writeBytes(file, isLarge ? gzipSync(text, { level: 1 }) : text, true)
+  })
 }
 
 const filesOf = (trace: string | undefined): Partial<Finding> => ({

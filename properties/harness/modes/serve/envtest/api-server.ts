@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { Effect } from "effect"
 import type { EnvtestFlags } from "#harness/modes/serve/envtest/flags.ts"
 import { stopSignal } from "#harness/processes/signals.ts"
-import { BadInput, readText, writeText } from "#harness/report/outcome.ts"
+import { BadInput, readText, writeShown } from "#harness/report/outcome.ts"
 import { runSession } from "#harness/modes/serve/session.ts"
 import { serveReport, type Session, sessionVerdict } from "#harness/modes/serve/report.ts"
 import type { Topology } from "#harness/generate/run-input.ts"
@@ -76,7 +76,7 @@ export const actAsApiServer = async (given: EnvtestFlags, out: string): Promise<
   const ignoredFlags = [...flags.keys()].filter((name) => !honoured.includes(name) && !usual.test(name))
   const file = join(reports, `${process.pid}.json`)
   const report = (end: Omit<ServerResult, "ignoredFlags">): void => {
-    writeText(`${file}.part`, JSON.stringify({ ignoredFlags, ...end }))
+    writeShown(`${file}.part`, JSON.stringify({ ignoredFlags, ...end }))
     renameSync(`${file}.part`, file)
   }
   report({})
