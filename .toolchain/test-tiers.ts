@@ -64,7 +64,7 @@ const table: ReadonlyArray<Rows> = [
     tier: "applications",
     files: [
       `${harness}/dev/laws/*`,
-      `${harness}/{dev/claims,dev/unknowns,report/agreement}.integration`,
+      `${harness}/{dev/claims,dev/own-files,dev/unknowns,report/agreement}.integration`,
       `${harness}/{scenario,!(cli|dev|spec)/**/*}.integration`
     ]
   },

@@ -1,4 +1,4 @@
-/** Runs `plimsoll check` with two workers, of which each is killed when it gets a certain task. */
+/** Runs a command with two workers, of which each is killed when it gets a certain task. */
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { rmSync } from "node:fs"
@@ -24,12 +24,24 @@ const killer = ({ signal, task }: Killing): string => `
     return emit.call(this, name, message, ...others)
   }`
 
+export const withKilledWorker = async (killing: Killing, ...args: ReadonlyArray<string>): Promise<Ended> => {
+  const preload = `data:text/javascript,${encodeURIComponent(killer(killing))}`
+  const child = spawn(process.execPath, [
+    "--import",
+    preload,
+    launcher,
+    args[0]!,
+    "--jobs=2",
+    "--json",
+    ...args.slice(1)
+  ])
+  const [stdout, stderr, [status]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")])
+  return { status, stdout, stderr }
+}
+
 export const checkWithKilledWorker = async (killing: Killing, ...args: ReadonlyArray<string>): Promise<Ended> => {
   const out = newDirectory()
-  const preload = `data:text/javascript,${encodeURIComponent(killer(killing))}`
-  const flags = ["--jobs=2", "--seed=1", "--json", `--out=${out}`]
-  const child = spawn(process.execPath, ["--import", preload, launcher, "check", ...flags, ...args])
-  const [stdout, stderr, [status]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")])
+  const ended = await withKilledWorker(killing, "check", "--seed=1", `--out=${out}`, ...args)
   rmSync(out, { recursive: true })
-  return { status, stdout, stderr }
+  return ended
 }

@@ -1,11 +1,12 @@
 /** plimsoll bugs --properties, and the search under one planted bug. */
 import { writeFileSync } from "node:fs"
 import { join } from "node:path"
-import { expect, it } from "vitest"
+import { describe, expect, it } from "vitest"
 import { always } from "#properties/framework/property.ts"
 import { inProcess, newDirectory, plimsoll } from "#properties/testing/cli.ts"
 import { bugNamed } from "#harness/bugs/catalogue.ts"
 import { canReach } from "#harness/bugs/reach.ts"
+import { withKilledWorker } from "#properties/testing/killed-worker.ts"
 
 const moduleOf = (declaration) => {
   const file = join(newDirectory(), "mine.ts")
@@ -37,6 +38,22 @@ it("a property that is violated without a bug finds none", async () => {
   expect(status).toBe(1)
   expect(stdout).toMatch(/^mine.one is violated without any bug, and does not count: Pod \S+ exists$/m)
   expect(stdout).toContain("The properties find 0 of 0 planted bugs")
+})
+
+describe("a measurement that ends early prints what it has", () => {
+  const words = ["bugs", "--properties", beliefs, "--only", "API-13", "--runs", "1"]
+
+  it("after the loss of a worker", async () => {
+    const { status, stdout } = await withKilledWorker({ signal: "SIGKILL", task: 1 }, ...words)
+    const unfinished = { reason: expect.stringContaining("SIGKILL"), bugs: ["API-13"] }
+    expect([status, JSON.parse(stdout)]).toMatchObject([5, { notFound: [], notSearched: [], unfinished }])
+  })
+
+  it("after Ctrl-C", () => {
+    const file = moduleOf('each: "nodes", check: () => (globalThis.isSent ??= process.kill(process.pid, "SIGINT"))')
+    const { status, stdout } = plimsoll(...words.with(2, file), "--jobs", "1")
+    expect([status, stdout]).toEqual([5, expect.stringContaining("inconclusive: the measurement was stopped")])
+  })
 })
 
 it("a bug is searched only if it can change what the property reads", () => {

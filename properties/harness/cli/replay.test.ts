@@ -179,13 +179,13 @@ describe("manifests", () => {
     await ends(`run api/${saved}`, 0, /^held/m)
   })
 
-  it("hold after the fix of a saved order, which they rule out", async () => {
+  it("are inconclusive if the edited manifests rule out their saved order", async () => {
     cpSync(packageFile("examples/spread-deadlock"), "spread", { recursive: true })
     cpSync("spread/broken.yaml", "web.yaml")
     const line = "model-check -f web.yaml --cluster spread/cluster.yaml --faults none --out order"
     await ends(replayIn(await ends(line, 2, /^violated/m)), 0, same)
     cpSync("spread/fixed.yaml", "web.yaml")
-    await ends("run order/app.rollout-finishes.scenario.yaml", 0, /the saved order no longer occurs[^]*^held/m)
+    await ends("run order/app.rollout-finishes.scenario.yaml", 5, /order no longer occurs; plimsoll model-check -f/)
   })
 
   it("in a snapshot have traces that replay", async () => {

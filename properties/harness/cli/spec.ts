@@ -14,6 +14,7 @@ const flags = {
 
 const run = async ({ json: isJson, out }: Values<typeof flags>): Promise<number> => {
   if (out === "") throw new BadInput({ message: "--out needs a directory" })
+  // Computing the files takes several seconds.
   probeDirectory(out, createDirectory)
   const { indexPath, specFiles, specFormat } = await import("#harness/spec/spec.ts")
   const { writeExport } = await import("#harness/spec/spec-directory.ts")

@@ -9,9 +9,9 @@ export const ignoreText = "# Plimsoll created this directory for its output.\n*\
 
 /** These are not in the list of an output directory, or not until their command has ended. */
 const unlisted =
-  /^(?:earlier|resilience|index(?:\.plimsoll)?\.html|(?:session-\d+|results-\d+-of-\d+)\..+|\.plimsoll-files)$/
+  /^(?:earlier|resilience|index(?:\.[\w.-]+)?\.html|(?:session-\d+|results-\d+-of-\d+)\..+|\.plimsoll-files)$/
 
-const isCreated = (directory: string): boolean => {
+export const isCreatedForOutput = (directory: string): boolean => {
   const file = join(directory, ".gitignore")
   try {
     return statSync(file).isFile() && readFileSync(file, "utf8") === ignoreText
@@ -23,13 +23,13 @@ const isCreated = (directory: string): boolean => {
 /** A directory that existed before it was given to --out may also have the user's files. */
 const isOutputEntry = (path: string, listedIn: (directory: string) => ReadonlyMap<string, unknown>): boolean => {
   const [directory, name] = [dirname(path), basename(path)]
-  if (/\.reproduction(?:-\d+)?$/.test(name) || isCreated(path)) return true
+  if (/\.reproduction(?:-\d+)?$/.test(name) || isCreatedForOutput(path)) return true
   return existsSync(join(directory, listName)) && (unlisted.test(name) || listedIn(directory).has(name))
 }
 
 /** Returns a test for the paths below `root`. If the user names an output directory itself, all its files count. */
 export const ownOutputBelow = (root: string): ((path: string) => boolean) => {
-  if (isCreated(root)) return () => false
+  if (isCreatedForOutput(root)) return () => false
   const lists = new Map<string, ReadonlyMap<string, unknown>>()
   const listedIn = (directory: string): ReadonlyMap<string, unknown> =>
     lists.getOrInsertComputed(directory, readWrittenFiles)

@@ -1,7 +1,19 @@
 /** The files into which a command writes its verdict. */
-import { closeSync, openSync, readSync, rmSync, statSync } from "node:fs"
-import { join } from "node:path"
+import {
+  closeSync,
+  existsSync,
+  lstatSync,
+  openSync,
+  readFileSync,
+  readSync,
+  renameSync,
+  rmSync,
+  statSync
+} from "node:fs"
+import { extname, join } from "node:path"
 import { generatorTag } from "#harness/report/pages/html.ts"
+import { checksumState } from "#harness/report/checksum.ts"
+import { warn } from "#harness/report/warn.ts"
 
 export interface Destinations {
   readonly out: string
@@ -37,9 +49,33 @@ export const isOwnReport = (file: string, format: keyof typeof marks): boolean =
   }
 }
 
+/** Gives a file that may have the user's text another name, such as report.kept.md. */
+const moveAside = (file: string): void => {
+  const ending = extname(file)
+  const stem = `${file.slice(0, file.length - ending.length)}.kept`
+  let kept = stem + ending
+  for (let number = 2; existsSync(kept); number++) kept = `${stem}-${number}${ending}`
+  renameSync(file, kept)
+  warn(`${file} is not as Plimsoll wrote it, so it is now ${kept}`)
+}
+
+/** Frees the path of a new report. A link, a pipe and an empty file stay, and are written through. */
+export const makeRoomFor = (file: string): void => {
+  try {
+    const stats = lstatSync(file)
+    if (stats.isFile() && stats.size > 0 && checksumState(readFileSync(file, "utf8")) !== "intact") moveAside(file)
+  } catch {
+    // The file is absent or protected. Writing the new one reports the latter.
+  }
+}
+
+/** An index that was edited stays, because the new one can have another name. */
 const removeIfOwn = (file: string | undefined, format: keyof typeof marks): void => {
   try {
-    if (file !== undefined && isOwnReport(file, format)) rmSync(file)
+    if (file === undefined || !isOwnReport(file, format)) return
+    const state = checksumState(readFileSync(file, "utf8"))
+    if (state === "intact") rmSync(file)
+    else if (state === "absent" || format !== "page") moveAside(file)
   } catch {
     // The file is protected. Writing the new one reports that.
   }

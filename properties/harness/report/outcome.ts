@@ -8,6 +8,7 @@ import { BadInput, describeFileError } from "#harness/files/bad-input.ts"
 import { readText } from "#harness/files/text.ts"
 import { packageFile, version } from "#harness/package-files.ts"
 import { refuseSecretValues, shownText } from "#harness/processes/outlet.ts"
+import { ignoreText } from "#harness/files/own-output.ts"
 
 export { BadInput, readText, version }
 
@@ -47,7 +48,7 @@ export const writeShown = (file: string, text: string, isPrivate = false): void 
 /** Creates the directory of --out, which git then ignores. One that exists may have the user's files, so it stays. */
 export const createOutDirectory = (directory: string): void => {
   if (mkdirSync(directory, { recursive: true }) === undefined) return
-  writeFileSync(`${directory}/.gitignore`, "# Plimsoll created this directory for its output.\n*\n", { flag: "wx" })
+  writeFileSync(`${directory}/.gitignore`, ignoreText, { flag: "wx" })
 }
 
 /** Creates a directory for files that the user may commit. */

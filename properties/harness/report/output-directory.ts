@@ -6,7 +6,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from "node:fs"
 import { basename, dirname, join, resolve } from "node:path"
 import { describeFileError } from "#harness/files/bad-input.ts"
-import { libraryCall } from "#harness/processes/library-call.ts"
 import { BadInput, fileNameOf } from "#harness/report/outcome.ts"
 import { addWrittenFiles, hashOf, readWrittenFiles, type WrittenFile } from "#harness/files/written-files.ts"
 import { movedScenarioText } from "#harness/report/moved-scenario.ts"
@@ -14,6 +13,7 @@ import { ReservedNames } from "#harness/report/reserved-names.ts"
 import type { RunInput } from "#harness/generate/run-input.ts"
 import { storableInput } from "#harness/run/input-stand-ins.ts"
 import { headOf } from "#harness/report/destinations.ts"
+import { warn } from "#harness/report/warn.ts"
 
 const scenarioExtension = ".scenario.yaml"
 const extensions = [".ndjson", ".html", ".log", ".out", scenarioExtension]
@@ -28,11 +28,7 @@ export interface FilePaths {
   readonly scenario: string
 }
 
-export const warn = (message: string): void => {
-  const call = libraryCall.getStore()
-  if (call === undefined) console.error(`plimsoll: warning: ${message}`)
-  else call.warnings.push(message)
-}
+export { warn }
 
 /** Returns the path, or warns and returns undefined. A file that cannot be written must not cost the verdict. */
 export const writtenIfPossible = (file: string, write: () => void): string | undefined => {

@@ -2,12 +2,12 @@
 import { existsSync } from "node:fs"
 import { join } from "node:path"
 import { conclude } from "#harness/report/conclude.ts"
-import type { Destinations } from "#harness/report/destinations.ts"
+import { type Destinations, makeRoomFor } from "#harness/report/destinations.ts"
 import { indexPageOf } from "#harness/report/index-page.ts"
 import { jsonOf } from "#harness/report/json.ts"
 import { junitOf } from "#harness/report/junit.ts"
 import { markdownOf } from "#harness/report/markdown.ts"
-import { probeDirectory, usageExitCode, writeShown } from "#harness/report/outcome.ts"
+import { probeDirectory, usageExitCode, writeBytes } from "#harness/report/outcome.ts"
 import { writtenIfPossible } from "#harness/report/output-directory.ts"
 import type { Concluded } from "#harness/report/report.ts"
 import { sarifOf } from "#harness/report/sarif.ts"
@@ -16,6 +16,9 @@ import { writePage } from "#harness/report/write-pages.ts"
 import { knownSecrets } from "#harness/secrets/known-secrets.ts"
 import { BadInput } from "#harness/files/bad-input.ts"
 import { wasRead } from "#harness/files/text.ts"
+import { withChecksum } from "#harness/report/checksum.ts"
+import { hideFromHelm } from "#harness/report/helm-ignore.ts"
+import { shownText } from "#harness/processes/outlet.ts"
 
 export interface PublishOptions extends Destinations {
   readonly json: boolean
@@ -24,12 +27,15 @@ export interface PublishOptions extends Destinations {
   readonly createsOut: boolean
 }
 
+const writeReport = (file: string, text: string, isPrivate: boolean | undefined): void =>
+  writeBytes(file, withChecksum(shownText(text)), isPrivate)
+
 const writeIndex = (concluded: Concluded, { createsOut, out }: PublishOptions): string | undefined => {
   const { findings, isPrivate } = concluded.report
   if (!createsOut && findings.every(({ waiver }) => waiver !== undefined) && !existsSync(out)) return undefined
   return writePage(join(out, "index.html"), (path) => {
     probeDirectory(out)
-    writeShown(path, indexPageOf(concluded, out), isPrivate)
+    writeReport(path, indexPageOf(concluded, out), isPrivate)
   })
 }
 
@@ -53,7 +59,8 @@ export const writeReportFiles = (concluded: Concluded, options: Destinations): b
     if (file === undefined) continue
     const write = (): void => {
       if (wasRead(file)) throw new BadInput({ message: `${file} is an input of this command; name another file` })
-      writeShown(file, render(concluded), concluded.report.isPrivate)
+      makeRoomFor(file)
+      writeReport(file, render(concluded), concluded.report.isPrivate)
     }
     if (writtenIfPossible(file, write) === undefined) isComplete = false
   }
@@ -68,6 +75,7 @@ export const publish = (result: Omit<Concluded, "conclusion">, options: PublishO
   const concluded = concludedOf(result)
   const isComplete = writeReportFiles(concluded, options)
   const index = writeIndex(concluded, options)
+  hideFromHelm(options.out)
   console.log(options.json ? jsonOf(concluded, index) : textOf(concluded, options.verbose, index))
   return concluded.conclusion.exitCode || (isComplete ? 0 : usageExitCode)
 }

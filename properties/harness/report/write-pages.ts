@@ -13,14 +13,15 @@ import { generatorTag } from "#harness/report/pages/html.ts"
 import type { Header } from "#traces/format.ts"
 import type { TraceLink } from "#traces/page-data/campaign.ts"
 import { headOf } from "#harness/report/destinations.ts"
+import { checksumState } from "#harness/report/checksum.ts"
 
 const indexName = "index.html"
 
-/** True if there is no such file, or if it is one of Plimsoll's pages. */
+/** True if there is no such file, or if it is one of Plimsoll's pages and does not show an edit. */
 const mayWrite = (file: string): boolean => {
   const stats = lstatSync(file, { throwIfNoEntry: false })
   if (stats?.isFile() !== true) return stats === undefined
-  return headOf(file).includes(generatorTag)
+  return headOf(file).includes(generatorTag) && checksumState(readFileSync(file, "utf8")) !== "edited"
 }
 
 export const warnOfPage = (page: string, error: unknown): void =>

@@ -1,7 +1,7 @@
 /** Writes the exported specification into a directory that may hold an earlier export, and files of the user's own. */
 import { lstatSync, readFileSync, realpathSync, rmSync, type Stats } from "node:fs"
 import { join, sep } from "node:path"
-import { BadInput, writeText } from "#harness/report/outcome.ts"
+import { BadInput, createDirectory, probeDirectory, writeText } from "#harness/report/outcome.ts"
 import { describeFileError } from "#harness/files/bad-input.ts"
 import { checksumLine, checksumsPath, indexPath } from "#harness/spec/spec.ts"
 
@@ -43,6 +43,7 @@ const uneditedFiles = (directory: string): ReadonlySet<string> => {
  * Throws BadInput before it writes anything if an edited file, or any other, would be overwritten.
  */
 export const writeExport = (directory: string, files: ReadonlyMap<string, string>): ReadonlyArray<string> => {
+  probeDirectory(directory, createDirectory)
   const earlier = uneditedFiles(directory)
   for (const [path, text] of files) {
     const file = join(directory, path)
@@ -53,8 +54,9 @@ export const writeExport = (directory: string, files: ReadonlyMap<string, string
       message: `${file} exists and is not a file of an earlier export, or was edited; ` +
         "move it, or choose another --out DIR" })
   }
+  const inside = realpathSync(directory) + sep
   const obsolete = [...earlier].filter((path) => !files.has(path)
-    && realpathSync(join(directory, path)).startsWith(realpathSync(directory) + sep))
+    && realpathSync(join(directory, path)).startsWith(inside))
   for (const path of obsolete) attempt("remove", join(directory, path), () => rmSync(join(directory, path)))
   for (const [path, text] of files) writeText(join(directory, path), text)
   return obsolete

@@ -30,6 +30,7 @@ const numberIn = (variable: string): number | undefined => {
 const seed = numberIn("PLIMSOLL_SEED") ?? 1
 const minutes = numberIn("PLIMSOLL_MINUTES")
 const onlyCase = process.env["PLIMSOLL_CASE"]
+const isVerbose = process.env["PLIMSOLL_KINDS"] !== undefined || minutes !== undefined
 const onlyKinds = process.env["PLIMSOLL_KINDS"]?.split(",")
 
 /** Yields the kind and the name of each case. */
@@ -58,6 +59,7 @@ const play = async <Input>(law: Law<Input>): Promise<void> => {
   const outcomes: Array<string> = []
   const failures: Array<string> = []
   for (const [kind, name] of casesOf(law)) {
+    const began_ms = performance.now()
     let outcome = "passed"
     const property = fc.asyncProperty(law.kinds[kind]!, async (input) => {
       outcome = (await law.check(input)) ?? outcome
@@ -71,6 +73,7 @@ const play = async <Input>(law: Law<Input>): Promise<void> => {
       )
     })
     outcomes.push(outcome)
+    if (isVerbose) process.stderr.write(`${name}: ${outcome} in ${Math.round(performance.now() - began_ms)} ms\n`)
   }
   const counts = [...Map.groupBy(outcomes, String)].map(([outcome, all]) => `${all.length} ${outcome}`)
   process.stderr.write(`${law.name}: played ${outcomes.length} cases with seed ${seed} (${counts.join(", ")})\n`)
