@@ -154,5 +154,12 @@ runs:
         "$node" "$GITHUB_ACTION_PATH/properties/plimsoll.js" check "${flags[@]}" || code=$?
         echo "exit-code=$code" >>"$GITHUB_OUTPUT"
         if [ -s "$sarif" ]; then echo "sarif=$sarif" >>"$GITHUB_OUTPUT"; fi
-        if [ "$code" = 5 ] && [ "$FAIL_ON_INCONCLUSIVE" = false ]; then code=0; fi
+        if [ "$code" = 5 ] && [ "$FAIL_ON_INCONCLUSIVE" = false ]; then
+          code=0
+          # An uploaded error would fail the pull request's check of code scanning instead.
+          "$node" -e '
+            const log = JSON.parse(fs.readFileSync(process.argv[1], "utf8"))
+            for (const result of log.runs[0].results) if (result.level === "error") result.level = "warning"
+            fs.writeFileSync(process.argv[1], JSON.stringify(log, undefined, 2))' "$sarif"
+        fi
         exit "$code"

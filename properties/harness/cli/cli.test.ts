@@ -230,7 +230,7 @@ describe("a campaign in shares", () => {
       .toBe(cases["pod.phase-monotonic"].premises)
     expect(status).toBe(0)
     const xml = readFileSync(file, "utf8")
-    expect(xml).toMatch(/<testsuites tests="\d+" failures="0" errors="0" skipped="\d+"/)
+    expect(xml).toMatch(/<testsuites tests="\d+" failures="0" errors="0"[^>]*>\s*<testsuite [^>]* skipped="\d+"/)
     expect(xml).toContain("<testcase classname=\"plimsoll.merge\" name=\"the check is conclusive\"/>")
   })
   it("with a missing or unfinished shard is inconclusive", async () => {

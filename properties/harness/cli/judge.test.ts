@@ -81,7 +81,7 @@ describe("the report", () => {
     expect(text).toMatch(/^Conformance failure: pod\.pod\n[^]*? Source +\S+:3\n +At +pods shop\/p, revision 103, /)
     expect(text).toMatch(/: pod\.phase-monotonic\n[^]*\nChecked .*\nNot checked [^]*\n\n.*4 violations of 2 prop/)
     expect([text, verbose.text].map((one) => one.includes("api-server.uid-unique"))).toEqual([false, true])
-    expect(xml).toMatch(/name="pod.phase-monotonic">\s*<properties>.*name="says"/)
+    expect(xml).toMatch(/name="pod.phase-monotonic">\s*<failure [^]*?<\/failure>\s*<system-out>\w/)
   })
   it("names the unmet need of each skipped check", async () => {
     const { verdicts } = await judged(regressions("p"))

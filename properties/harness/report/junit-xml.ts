@@ -1,11 +1,11 @@
-/** Writes JUnit XML: one test suite with its test cases. */
+/** Writes JUnit XML: one test suite with its test cases. It keeps to the schema of Jenkins' xUnit plugin. */
 
 export interface Case {
   readonly name: string
   /** The class name is "plimsoll.<group>". */
   readonly group: string
-  /** Written as the <property> elements of the test case. */
-  readonly properties?: Readonly<Record<string, string>>
+  /** The claim's sentence, which is written as the output of the test case. */
+  readonly says?: string
   /** Absent if the test case passed. */
   readonly outcome?: { readonly as: "failure" | "error" | "skipped"; readonly message: string; readonly text: string }
 }
@@ -17,14 +17,12 @@ const escaped = (text: string): string => text.replace(/[&<>"\p{Cc}\p{Cs}\ufffe\
   character === "\n" || character === "\t" ? character
     : entities.get(character) ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`)
 
-const testCase = ({ group, name, properties = {}, outcome }: Case): string => {
+const testCase = ({ group, name, outcome, says }: Case): string => {
   const openingTag = `    <testcase classname="plimsoll.${escaped(group)}" name="${escaped(name)}"`
-  const named = Object.entries(properties).map(([key, value]) =>
-    `<property name="${escaped(key)}" value="${escaped(value)}"/>`)
   const children = [
-    ...named.length === 0 ? [] : [`<properties>${named.join("")}</properties>`],
     ...outcome === undefined ? []
-      : [`<${outcome.as} message="${escaped(outcome.message)}">${escaped(outcome.text)}</${outcome.as}>`]
+      : [`<${outcome.as} message="${escaped(outcome.message)}">${escaped(outcome.text)}</${outcome.as}>`],
+    ...says === undefined ? [] : [`<system-out>${escaped(says)}</system-out>`]
   ]
   return children.length === 0 ? `${openingTag}/>`
     : `${openingTag}>\n      ${children.join("\n      ")}\n    </testcase>`
@@ -32,11 +30,11 @@ const testCase = ({ group, name, properties = {}, outcome }: Case): string => {
 
 export const document = (name: string, cases: ReadonlyArray<Case>, time_s?: string): string => {
   const count = (as: string): number => cases.filter(({ outcome }) => outcome?.as === as).length
-  const counts = `tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" ` +
-    `skipped="${count("skipped")}"${time_s === undefined ? "" : ` time="${time_s}"`}`
+  const counts = `tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}"` +
+    (time_s === undefined ? "" : ` time="${time_s}"`)
   return [
     "<?xml version=\"1.0\" encoding=\"UTF-8\"?>", `<testsuites ${counts}>`,
-    `  <testsuite name="${escaped(name)}" ${counts}>`, ...cases.map(testCase), "  </testsuite>",
-    "</testsuites>", ""
+    `  <testsuite name="${escaped(name)}" ${counts} skipped="${count("skipped")}">`, ...cases.map(testCase),
+    "  </testsuite>", "</testsuites>", ""
   ].join("\n")
 }

@@ -5,13 +5,13 @@ import { type Case, document } from "#harness/report/junit-xml.ts"
 import type { Claim, Concluded, Finding } from "#harness/report/report.ts"
 import { plainFindingText } from "#harness/report/text.ts"
 
-const passedCase = ({ id, kind, says }: Claim): Case => ({ name: id, group: kind, properties: { says } })
+const passedCase = ({ id, kind, says }: Claim): Case => ({ name: id, group: kind, says })
 
 /** A violated claim keeps its class, so that a CI system sees one test in all runs. */
 const failedCase = (findings: ReadonlyArray<Finding>, { report }: Concluded): Case => {
   const { kind, message, property, says } = findings[0]!
   const claim = report.claims.find(({ id }) => id === property)
-  const named = claim === undefined ? { name: property, group: kind, properties: { says } } : passedCase(claim)
+  const named = claim === undefined ? { name: property, group: kind, says } : passedCase(claim)
   const text = findings.map(plainFindingText).join("\n\n")
   return { ...named, outcome: { as: kind === "crash" ? "error" : "failure", message: message.split("\n")[0]!, text } }
 }

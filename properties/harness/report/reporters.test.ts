@@ -83,6 +83,11 @@ it("keeps a user's text as text in Markdown and SARIF", () => {
   expect(JSON.parse(sarifOf(hostile)).runs[0].results[0].message.text).toContain("\\[link\\](x)")
 })
 
+it("doubles the braces in a SARIF message, which would be a placeholder", () => {
+  const log = JSON.parse(sarifOf(concluded(report({ findings: [finding({ message: "has {0} and {}" })] }))))
+  expect(log.runs[0].results[0].message.text).toContain("has {{0}} and {{}}")
+})
+
 it("places a SARIF result at its line, or else in the input", () => {
   const findings = [
     finding({ source: { file: packageFile("README.md"), line: 7 } }),

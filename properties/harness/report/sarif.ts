@@ -3,7 +3,7 @@ import { createHash } from "node:crypto"
 import { statSync } from "node:fs"
 import { dirname, isAbsolute, join, relative, sep } from "node:path"
 import { pathToFileURL } from "node:url"
-import type { Location, Log, Message, Result } from "sarif"
+import type { Location, Log, Result } from "sarif"
 import { version } from "#harness/package-files.ts"
 import type { Concluded, Finding, SourceLine } from "#harness/report/report.ts"
 
@@ -45,14 +45,20 @@ const locationsOf = (...candidates: ReadonlyArray<SourceLine | undefined>): Arra
   return [{ physicalLocation: { artifactLocation: { uri: uriOf(file) }, region: { startLine: line } } }]
 }
 
-/** It identifies a result across commits, so it depends on no line, pod name or time. GitHub reads only this key. */
+/**
+ * It identifies a result across commits, so it depends on no line, pod name or time. GitHub's upload computes the key
+ * `primaryLocationLineHash` itself, and warns of another value.
+ */
 const fingerprintOf = (rule: string, identity: unknown): Record<string, string> => {
   const hash = createHash("sha256").update(JSON.stringify([rule, identity]))
-  return { primaryLocationLineHash: `${hash.digest("hex").slice(0, 16)}:1` }
+  return { "plimsollResult/v1": hash.digest("hex").slice(0, 16) }
 }
 
-/** SARIF reads "[text](target)" as a link even in plain text. */
-const messageOf = (text: string): Message => ({ text: text.includes("](") ? text.replace(/[\\[\]]/g, "\\$&") : text })
+/** SARIF reads "[text](target)" as a link even in plain text, and a single brace as part of a placeholder. */
+const messageOf = (text: string): { text: string } => {
+  const withoutLinks = text.includes("](") ? text.replace(/[\\[\]]/g, "\\$&") : text
+  return { text: withoutLinks.replace(/[{}]/g, "$&$&") }
+}
 
 const resultOf = (finding: Finding, { report }: Concluded): Result => {
   const { actor, expected, found, kind, message, objects, property, replay, says, source, steps, trace, waiver } =
@@ -90,7 +96,7 @@ export const sarifOf = (concluded: Concluded): string => {
   const sentences = new Map(findings.map(({ property, says }) => [property, says]))
   sentences.set(inconclusiveRule, "every requested claim is exercised, and every check is completed")
   const ruleIds = new Set(results.map(({ ruleId }) => ruleId!))
-  const rules = [...ruleIds].map((id) => ({ id, shortDescription: { text: sentences.get(id) ?? id } }))
+  const rules = [...ruleIds].map((id) => ({ id, shortDescription: messageOf(sentences.get(id) ?? id) }))
   const log: Log = {
     $schema: "https://json.schemastore.org/sarif-2.1.0.json",
     version: "2.1.0",

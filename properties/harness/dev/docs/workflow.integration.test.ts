@@ -162,7 +162,7 @@ it("the action passes the pull request that adds a chart, and fails one that bre
   expect(results.filter(({ level }) => level === "error")).toHaveLength(1)
   for (const { locations, partialFingerprints } of results) {
     expect(locations[0].physicalLocation.artifactLocation.uri).toBe("charts/my%20shop/Chart.yaml")
-    expect(partialFingerprints.primaryLocationLineHash).toMatch(/^\w{16}:1$/)
+    expect(partialFingerprints).toEqual({ "plimsollResult/v1": expect.stringMatching(/^\w{16}$/) })
   }
   expect(shell("git -C second status --porcelain")).toBe("")
 })
