@@ -2,8 +2,9 @@
  * Suspends a fiber until the simulator resumes it. Equivalent to Effect.callback at half the cost, which matters
  * because sleeping and taking from a mailbox are the hottest fiber operations. It does what Effect.yieldNowWith does,
  * plus cancellation. The two fiber methods that it calls are not in Effect's public types. No other file may call them
- * (tidy.test.ts), the version of effect is pinned, and suspension.test.ts covers them. It patches nothing, so other
- * users of Effect in the process are not affected.
+ * (tidy.test.ts). The library runs on the user's copy of effect, so package.json admits only the minor releases that
+ * have them, and peers.integration.test.ts plays runs on the oldest and the newest. It patches nothing, so other users
+ * of Effect in the process are not affected.
  */
 import { type Effect, Effectable, type Fiber } from "effect"
 

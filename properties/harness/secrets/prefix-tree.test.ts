@@ -31,7 +31,7 @@ it("gives the longest accepted match at each place", () => {
       places.map((start) => Math.max(0, ...known.map((value) => matchLength(text, start, value, rules))))
     )
   })
-  fc.assert(agrees, { numRuns: 1_000, seed: 1 })
+  return fc.assert(agrees, { numRuns: 1_000, seed: 1 })
 })
 
 const lines = Array.from({ length: 200 }, (_, index) => `        key-${index}: value`)
