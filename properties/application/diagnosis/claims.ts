@@ -5,12 +5,19 @@ import { claimNameFor, isReservedFor } from "#model/objects/devices.ts"
 import type { PersistentVolumeClaim } from "#model/objects/persistent-volume-claim.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { claimNameOf, classNameOf, noProvisioner } from "#model/objects/volume-constants.ts"
+import {
+  annotationOf,
+  claimNameOf,
+  classNameOf,
+  noProvisioner,
+  provisionedBy
+} from "#model/objects/volume-constants.ts"
 import { isForProvisioner } from "#model/storage/modification.ts"
 import { blame, sourceOf, volumeField } from "#properties/application/diagnosis/templates.ts"
 import type { ApplicationState } from "#properties/application/state.ts"
 import { type Diagnosis, withLead } from "#properties/framework/diagnosis.ts"
 import { refOf } from "#properties/framework/object-ref.ts"
+import { diagnoseUnmatched, volumesMeantFor } from "#properties/application/diagnosis/unmatched-volumes.ts"
 
 export interface UsedClaim {
   /** The name of the entry in the pod's `volumes`. */
@@ -54,6 +61,14 @@ export const diagnoseClaim = (claim: PersistentVolumeClaim, state: ApplicationSt
     remedy: { says: remedy }
   })
   if (claim.status.phase === "Bound") return undefined
+  const storageClass = state.get("storageclasses", "", storageClassName)
+  const isKnown = storageClass !== undefined || storageClassName === "" || state.covers("storageclasses")
+  const isStatic = volumeName !== "" || (isKnown && (storageClass?.provisioner ?? noProvisioner) === noProvisioner)
+  const meant =
+    isStatic && state.covers("persistentvolumes") ? volumesMeantFor(claim, state.all("persistentvolumes")) : []
+  // A volume that is made by hand needs no StorageClass. One that a provisioner has made shows that the class is gone.
+  const byHand = meant.filter((volume) => volumeName !== "" || annotationOf(volume, provisionedBy) === undefined)
+  if (byHand.length > 0) return diagnoseUnmatched(claim, byHand)
   if (volumeName !== "") {
     if (!state.covers("persistentvolumes") || state.get("persistentvolumes", "", volumeName)) return undefined
     const says = `Its PersistentVolume ${volumeName} does not exist.`
@@ -64,7 +79,6 @@ export const diagnoseClaim = (claim: PersistentVolumeClaim, state: ApplicationSt
     const remedy = "Create a PersistentVolume that matches it, or create the claim again with a StorageClass."
     return found("no-volume", "It has no StorageClass, and no volume is bound to it.", field, remedy)
   }
-  const storageClass = state.get("storageclasses", "", storageClassName)
   if (storageClass === undefined) {
     if (!state.covers("storageclasses")) return undefined
     const remedy = "Create that StorageClass, or create the claim again with one that exists."

@@ -1,13 +1,14 @@
 /** The constraints that a pod's volumes put on its node. */
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { claimsOf, classNameOf, noProvisioner } from "#model/objects/volume-constants.ts"
+import { claimsOf, noProvisioner } from "#model/objects/volume-constants.ts"
 import { exceedsLimit, isExclusive, isInPlace, isReachable } from "#model/scheduler/claims.ts"
 import { allowsTopology } from "#model/scheduler/volume-rules.ts"
 import { type UsedClaim, usedClaims } from "#properties/application/diagnosis/claims.ts"
 import type { Barrier, Constraint, Situation } from "#properties/application/diagnosis/constraint.ts"
 import { namesText, volumeField } from "#properties/application/diagnosis/templates.ts"
 import type { ApplicationState } from "#properties/application/state.ts"
+import { suits, volumesMeantFor } from "#properties/application/diagnosis/unmatched-volumes.ts"
 
 /** A constraint that each claim of the pod must meet. The cause names the claim that rejects the first node. */
 const ofEachClaim = (
@@ -43,16 +44,13 @@ const boundVolume = ofEachClaim("volume-unreachable", reaches, (used, { cluster 
   }
 })
 
-/** Deviates: The size, the access modes and the selector of a claim are not compared with those of a free volume. */
 const canGetVolume = ({ claim, storageClass, volume }: UsedClaim, node: Node, { state }: Situation): boolean => {
   if (claim === undefined || volume !== undefined || claim.spec.volumeName || storageClass === undefined) return true
   if (!state.covers("persistentvolumes")) return true
   if (storageClass.provisioner !== noProvisioner && allowsTopology(storageClass, node)) return true
-  return state
-    .all("persistentvolumes")
-    .filter((volume) => classNameOf(volume) === storageClass.metadata.name)
-    .filter(({ spec: { claimRef } }) => claimRef === undefined || claimRef.name === claim.metadata.name)
-    .some((free) => isReachable(free, node))
+  return volumesMeantFor(claim, state.all("persistentvolumes")).some(
+    (free) => suits(free, claim) && isReachable(free, node)
+  )
 }
 
 const newVolume = ofEachClaim("no-volume", canGetVolume, ({ name, storageClass }) => ({
