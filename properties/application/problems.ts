@@ -80,7 +80,7 @@ export const unscheduledPods = (now: Now): Findings =>
   checkedPods(now).map((pod) => pod.spec.nodeName === undefined ? podProblem(pod, now.state) : undefined)
 
 /** A node's pressure or shutdown is no mistake of the manifest. */
-const isRejected = ({ status: { containerStatuses, reason = "" } }: Pod): boolean =>
+export const isRejected = ({ status: { containerStatuses, reason = "" } }: Pod): boolean =>
   containerStatuses === undefined && isRejectionReason(reason) && reason !== "Evicted" && reason !== "NodeShutdown"
 
 /** No controller replaces these pods. */

@@ -1,6 +1,6 @@
 /** The conditions of the steps `wait` and `expect`: CEL expressions, and those of `kubectl wait --for`. */
 import type { StepOf } from "#model/events/steps.ts"
-import type { ApiObject } from "#model/kinds.ts"
+import { type ApiObject, isKind } from "#model/kinds.ts"
 import { AbsentValue, compileCel } from "#properties/framework/expectations/cel.ts"
 import { CostExceeded } from "#model/objects/cel/cost.ts"
 import { expressionText } from "#properties/framework/expectations/secrets.ts"
@@ -14,6 +14,8 @@ export interface Unmet {
   readonly subject?: string
   /** Present if the expression has no value: it reads something that is absent, or it has another error. */
   readonly error?: "absent" | "other"
+  /** True if a `wait` step fails at once. */
+  readonly isFinal?: true
 }
 /** Returns undefined if the selected objects meet the condition. Otherwise it names one, with the values found. */
 export type Test = (objects: ReadonlyArray<ApiObject>) => Unmet | undefined
@@ -32,10 +34,7 @@ export const claimsAbsence = (step: Claim): boolean => {
 
 const count = (field: string): string => `object.status.?${field}.orValue(0)`
 const isObserved = `${count("observedGeneration")} >= object.metadata.generation`
-/**
- * Source: kubectl pkg/polymorphichelpers/rollout_status.go, v1.36.
- * Deviates: A `wait` step for a rollout ignores the Deployment's progress deadline.
- */
+/** Source: kubectl pkg/polymorphichelpers/rollout_status.go, v1.36. */
 const rolledOut = new Map([
   ["Deployment", `${isObserved} && ${count("updatedReplicas")} >= object.spec.replicas
     && ${count("replicas")} <= ${count("updatedReplicas")}
@@ -45,6 +44,21 @@ const rolledOut = new Map([
   ["DaemonSet", `${isObserved} && ${count("updatedNumberScheduled")} >= ${count("desiredNumberScheduled")}
     && ${count("numberAvailable")} >= ${count("desiredNumberScheduled")}`]
 ])
+
+/** Why `kubectl rollout status` gives up on the workload, if it does. */
+const rolloutRefusal = (object: ApiObject): Unmet | undefined => {
+  const subject = nameOf(object)
+  const final = (text: string): Unmet => ({ message: `${subject} ${text}`, subject, isFinal: true })
+  if (isKind(object, "Deployment")) {
+    const { conditions = [], observedGeneration = 0 } = object.status
+    if (observedGeneration < object.metadata.generation) return undefined
+    const hasTimedOut = conditions.some(({ reason }) => reason === "ProgressDeadlineExceeded")
+    return hasTimedOut ? final("exceeded its progress deadline") : undefined
+  }
+  if (!isKind(object, "StatefulSet") && !isKind(object, "DaemonSet")) return undefined
+  const isManual = object.spec.updateStrategy.type === "OnDelete"
+  return isManual ? final("has no rollout to wait for, because its update strategy is OnDelete") : undefined
+}
 
 /** The values that do not meet the condition. */
 interface Found extends Pick<Unmet, "error"> {
@@ -124,5 +138,6 @@ export const testOf = (step: Claim): Test => {
   if (step.for !== "rollout") throw new Error("expected condition=TYPE[=STATUS], rollout, create or delete")
   const source = rolledOut.get(step.select.kind)
   if (source === undefined) throw new Error(`a ${step.select.kind} has no rollout`)
-  return ofCel(step, source)
+  const test = ofCel(step, source)
+  return (objects) => objects.map(rolloutRefusal).find(Boolean) ?? test(objects)
 }

@@ -73,6 +73,11 @@ export class Checker {
       ...new Set(causes.filter(({ holder }) => !holder.isWaived).map(causeText))]
   }
 
+  /** Undefined unless the run checks the property. */
+  sentenceOf(id: string): string | undefined {
+    return this.#options.properties.find((property) => property.id === id)?.says
+  }
+
   /** True for a property that only delays the end of the run. */
   isOnlyAwaited(id: string): boolean {
     return this.#options.waitsFor?.some((property) => property.id === id) === true

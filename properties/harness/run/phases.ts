@@ -10,6 +10,8 @@ import { validFaults, survivableCore } from "#harness/generate/fault-constraints
 import { controlPlane, type RunInput } from "#harness/generate/run-input.ts"
 import type { Checker } from "#harness/run/checker.ts"
 import type { Workload } from "#harness/run/workload.ts"
+import { diagnosed } from "#properties/application/problems.ts"
+import { refOfText } from "#properties/framework/object-ref.ts"
 
 const coreDuration_min_ms = 30_000 // ASSUMED: time for the machines that stay faulty to do harm.
 const rejectedPods_max = 1_000 // ASSUMED: a run with more takes minutes.
@@ -58,7 +60,7 @@ export class Phases {
     const { liveness } = this
     const isLast = now_ms >= this.ends_ms && (this.phase === "healed" || this.#input.healed_ms === 0)
     if (this.phase !== "healed" && (now_ms % safetyCheck_ms === 0 || isLast)) this.#checkUsersDeadlines(now_ms)
-    if (this.#checker.isDecided) return
+    if (this.#checker.isDecided || this.#endsInReplacement(now_ms)) return
     if (this.#input.isSuite === true && this.#checker.replacements.length > 0) this.#checkSuite(now_ms, isLast)
     else if (endsInRealTime(this.#input)) {
       if (this.phase === "safety" && now_ms % safetyCheck_ms !== 0 && !isLast) return
@@ -88,7 +90,7 @@ export class Phases {
 
   /** Takes the place of `check` in a run without liveness checks. A violation of safety may follow a late timer. */
   waitPatiently(now_ms: number): void {
-    if (this.phase !== "healed") return
+    if (this.#endsInReplacement(now_ms) || this.phase !== "healed") return
     this.#checkUsers(now_ms)
     this.#setEnd(now_ms < (this.#builtInLimit_ms ?? 0) ? this.#builtInLimit_ms : undefined)
   }
@@ -96,6 +98,23 @@ export class Phases {
   /** The checks keep their times whatever the time limit, so that no property's verdict depends on the others. */
   healedCheckAfter(now_ms: number): number {
     return now_ms + healedCheck_ms - (now_ms - this.#healedBegan_ms) % healedCheck_ms
+  }
+
+  /** Ends the run of a script in which pods are replaced without end. Returns true if it has. */
+  #endsInReplacement(now_ms: number): boolean {
+    const { cut, endless = [] } = this.#workload.player ?? {}
+    const problem = endless.find(({ id }) => this.#checker.sentenceOf(id) !== undefined)
+    if (problem === undefined && cut === undefined) return false
+    this.#checker.flush()
+    if (problem === undefined) this.liveness.unsettled = cut
+    else if (!this.#checker.isDecided) {
+      const { diagnosis, field, id, message, subject } = diagnosed(problem)
+      const [says, found] = [this.#checker.sentenceOf(id)!, `${subject}: ${message}`]
+      this.#checker.add({ kind: "liveness", id, says, invariants: [], objects: [refOfText(subject)],
+        ...field && { field }, diagnosis, expected: says, found, message: found, at_ms: now_ms })
+    }
+    this.phase = "over"
+    return true
   }
 
   #checkUsersDeadlines(now_ms: number): void {
@@ -146,7 +165,9 @@ export class Phases {
 
   next(now_ms: number): void {
     this.#workload.isActive = false
-    if (this.#workload.player?.isRejected === true) this.phase = "over"
+    const { isRejected = false, undecided } = this.#workload.player ?? {}
+    if (undecided !== undefined) this.liveness.unsettled = undecided
+    if (isRejected || undecided !== undefined) this.phase = "over"
     else if (this.phase === "safety" && this.#input.core_ms > 0) this.#beginCore(now_ms)
     else if (this.phase !== "healed" && this.#input.healed_ms > 0) this.#beginHealed(now_ms)
     else this.phase = "over"

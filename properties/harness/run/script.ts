@@ -10,6 +10,7 @@ import type { EventOf, Line } from "#model/events.ts"
 import type { Script, Step, StepOf, Warning } from "#model/events/steps.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import { acceptedNow, problemsOf } from "#properties/application.ts"
+import type { PropertyProblem } from "#properties/application/accepted.ts"
 import { unfinishedDrains } from "#properties/application/problems.ts"
 import { ApplicationState } from "#properties/application/state.ts"
 import { hasOtherWriters } from "#harness/checks/users/unwritten.ts"
@@ -39,6 +40,8 @@ import { leaveAlone } from "#harness/run/script/left-alone.ts"
 import { PodChanges } from "#harness/run/script/pod-changes.ts"
 import { untilQuiet } from "#harness/run/script/quiet.ts"
 import { replaceNodes } from "#harness/run/script/replace-nodes.ts"
+import { EndlessReplacement } from "#harness/run/script/endless-replacement.ts"
+import { omittedObjectIn } from "#harness/run/script/omitted-objects.ts"
 
 /** What a step returns: how it ended, or the rest of its work, which goes on beside the next steps. */
 type Result = Ending | { readonly rest: Action } | void
@@ -53,6 +56,8 @@ const notice_ms = 60_000
 const settlePoll_ms = 5_000
 const startup_ms = 120_000 // ASSUMED: a bound on the time until the nodes of a new cluster are ready.
 
+const onlyWaits = ({ type }: Step): boolean => ["advance", "expect", "settle", "wait"].includes(type)
+
 const withoutRecording = (step: Step): Step => step.type === "kubectl" ? Struct.omit(step, ["recording"]) : step
 
 export class ScriptPlayer {
@@ -60,6 +65,8 @@ export class ScriptPlayer {
   isOver = false
   /** True if the API server refused one of the script's objects, so that the run has no meaning. */
   isRejected = false
+  /** Why the steps have ended early: one of them needs what is not simulated. */
+  undecided: string | undefined
   /** How long the last step waited in vain without a fault in force. The healed phase need not wait that long again. */
   waited_ms = 0
   /** Present if a program chooses each step during the run. */
@@ -73,6 +80,7 @@ export class ScriptPlayer {
   readonly #places = new Places()
   readonly #lostZones = new LostZones()
   readonly #conditions: Conditions
+  readonly #replacement: EndlessReplacement
   readonly #armed: ArmedFaults
   readonly #steering: Steering | undefined
   /** How a first step that steers the deployment has ended. */
@@ -81,6 +89,8 @@ export class ScriptPlayer {
   #nextTurning = 0
   /** In a live script, each step takes one. */
   #permits: { readonly send: () => void; readonly take: Effect.Effect<void> } | undefined
+  /** The number of the step that has begun last. */
+  #current = 0
   #faults = 0
   /** When the last fault or change with a duration ends. */
   #busyUntil_ms = 0
@@ -98,6 +108,7 @@ export class ScriptPlayer {
     this.kubectl = hasKubectl ? new KubectlPlayer(topology.replaced !== undefined) : undefined
     this.#stage = { ...cluster, topology, script: this.driver?.scriptAt(0) ?? script, state: new ApplicationState(),
       podChanges: new PodChanges(cluster.restored?.evidence) }
+    this.#replacement = new EndlessReplacement(this.#stage.state)
     this.#clients = new Clients(this.#stage, machine)
     const writesOwnEvents = script.isLive !== true && !hasOtherWriters(topology)
     this.#conditions = new Conditions(this.driver === undefined ? script.steps : undefined, writesOwnEvents)
@@ -114,6 +125,7 @@ export class ScriptPlayer {
   onEvent(line: Line): void {
     this.#stage.state.onEvent(line)
     this.#stage.podChanges.onEvent(line)
+    this.#replacement.onEvent(line)
     this.#clients.onEvent(line)
     this.#conditions.onEvent(line)
     this.#steering?.onEvent(line)
@@ -121,6 +133,22 @@ export class ScriptPlayer {
     if (fault !== undefined) this.#inject(fault)
     const { world } = this.#stage
     for (const { number, step } of this.#armed.onEvent(line)) world.at(world.now_ms, () => this.#begin(step, number))
+  }
+
+  /** The problems of the workloads whose rejected pods are replaced, if nothing is left that could stop that. */
+  get endless(): ReadonlyArray<PropertyProblem> {
+    const { script, state, world } = this.#stage
+    if (script.isLive === true || this.driver !== undefined) return []
+    const problems = this.#replacement.problemsAt(world.now_ms, script)
+    if (problems.length === 0 || world.faultsInForce.length > 0 || world.now_ms < this.#busyUntil_ms) return []
+    const open = [...state.steps.keys()].map((number) => script.steps[Number(number) - 1])
+    const unfinished = [...open, ...script.steps.slice(this.#current)]
+    return unfinished.every((step) => step === undefined || onlyWaits(step)) ? problems : []
+  }
+
+  /** Why the run must end without a verdict, if it must. */
+  get cut(): string | undefined {
+    return this.#stage.script.isLive === true || this.driver !== undefined ? undefined : this.#replacement.cut
   }
 
   #begin(given: FaultStep, number: number): void {
@@ -166,7 +194,7 @@ export class ScriptPlayer {
         }))
       }
       yield* this.#step({ type: "apply" }, 0)
-      for (let number = 1; !this.isRejected; number++) {
+      for (let number = 1; !this.isRejected && this.undecided === undefined; number++) {
         if (this.driver !== undefined) yield* this.#awaitStep(this.driver, number)
         const step = this.#stage.script.steps[number - 1]
         if (step === undefined) break
@@ -195,6 +223,15 @@ export class ScriptPlayer {
     const wrote = (event: EventOf<"step">): void => this.#wrote(number, event)
     const stage = { ...this.#stage, wrote }
     const ended = (action: Action<Result>): Effect.Effect<Result, never, Client> => Effect.catch(action, (error) => {
+      // The refusal of a resource that the run does not serve names no object.
+      const named = "target" in step && { details: { kind: step.target.resource, name: step.target.name } }
+      const omitted = "status" in error ? omittedObjectIn([error.status, { ...error.status, ...named }]) : undefined
+      if (omitted !== undefined) {
+        const unexercised = `step ${number + 1} (${step.type}): ${omitted}`
+        // A program that drives the run decides itself what follows.
+        if (this.driver === undefined && this.#permits === undefined) this.undecided = unexercised
+        return Effect.succeed<Result>({ outcome: "ok", unexercised })
+      }
       const subject = "target" in step ? subjectOf({ kind: step.target.kind, metadata: step.target })
         : "node" in step ? `Node ${step.node}` : `step ${number}`
       const rejection = rejectionOf(error, "target" in step ? step.target.kind : undefined)
@@ -207,6 +244,7 @@ export class ScriptPlayer {
       const process = yield* Process
       if (this.#permits !== undefined) yield* this.#permits.take
       this.waited_ms = 0
+      this.#current = number
       wrote({ type: "step.began", step: withoutRecording(step) })
       if (number > 0 && step.type !== "steer") this.#holdFor(number)
       const result = yield* ended(number === 0 ? this.#deploy(stage) : this.#perform(step, number, stage))
@@ -288,7 +326,7 @@ export class ScriptPlayer {
       case "patch": return Effect.map(Effect.flatMap(withResolvedName(step), patchWithWarnings), warned)
       case "delete": return Effect.flatMap(withResolvedName(step), remove)
       case "deletePod": return Effect.map(deletePod(step, stage), warned)
-      case "restart": return restart(step)
+      case "restart": return restart(step, stage)
       case "restartAll": return restartAll(stage)
       case "trigger": return trigger(step, number)
       case "setImage": return Effect.map(this.#changes.setImage(step, stage), (rest) =>
@@ -352,14 +390,19 @@ export class ScriptPlayer {
       yield* Effect.sleep(Math.max(settlePoll_ms, this.#busyUntil_ms - world.now_ms))
       const isFaultFree = world.faultsInForce.length === 0
       // The only open step is this one.
-      const isSettled = yield* until(() => world.now_ms >= state.disturbed_ms + notice_ms && state.steps.size === 1
-        && problem() === undefined, deadline_ms, settlePoll_ms)
+      const hasSettled = (): boolean =>
+        world.now_ms >= state.disturbed_ms + notice_ms && state.steps.size === 1 && problem() === undefined
+      // A later step may stop an endless replacement, and must come before the run is cut.
+      const isInVain = (): boolean => this.#replacement.problemsAt(world.now_ms, this.#stage.script).length > 0
+        && isFaultFree && state.steps.size === 1
+      const hasEnded = yield* until(() => hasSettled() || isInVain(), deadline_ms, settlePoll_ms)
+      const isSettled = hasEnded && !isInVain()
       // A workload whose failure is accepted may also just be starting.
       if (isSettled) {
         yield* until(() => acceptedNow(now(), accepted).size === 0 || hasStoppedChanging(), start_max_ms, settlePoll_ms)
       }
       const last = problem()
-      if (!isSettled && isFaultFree) this.waited_ms = deadline_ms - notice_ms
+      if (!hasEnded && isFaultFree) this.waited_ms = deadline_ms - notice_ms
       return isSettled ? { outcome: "ok" } as const
         : { outcome: "unsettled" as const, ...last && { message: `${last.subject}: ${last.message}` } }
     })

@@ -14,7 +14,7 @@ import { stuckRollback } from "#properties/known-defects/stuck-rollback.ts"
 import { subjectOf } from "#harness/run/script/apply.ts"
 import { stepManager } from "#harness/run/script/conflicts.ts"
 import { decodedField } from "#harness/run/script/rejection.ts"
-import { type Action, retried, type Stage, until } from "#harness/run/script/stage.ts"
+import { type Action, type Ending, retried, type Stage, until } from "#harness/run/script/stage.ts"
 import { fieldOf } from "#harness/objects/demand.ts"
 
 type Warnings = ReadonlyArray<Warning>
@@ -83,9 +83,16 @@ export const withResolvedName = <Step extends StepOf<"delete" | "patch">>(step: 
   })
 }
 
-export const restart = ({ target }: StepOf<"restart">): Action => Effect.flatMap(Clock.currentTimeMillis, (now_ms) =>
-  patch({ target, patch: { spec: { template: { metadata: { annotations: {
-    "kubectl.kubernetes.io/restartedAt": timeOf(now_ms) } } } } } }))
+/** Source: defaultObjectRestarter in kubectl pkg/polymorphichelpers, v1.36. */
+export const restart = ({ target }: StepOf<"restart">, { state }: Stage): Action<Ending | void> => {
+  const deployment = target.kind === "Deployment" ? state.get("deployments", target.namespace, target.name) : undefined
+  if (deployment?.spec.paused === true) {
+    const message = "can't restart paused deployment (run rollout resume first)"
+    return Effect.succeed({ outcome: "failed", message, subject: subjectOf(deployment), field: "spec.paused" })
+  }
+  return Effect.flatMap(Clock.currentTimeMillis, (now_ms) => patch({ target, patch: { spec: { template: {
+    metadata: { annotations: { "kubectl.kubernetes.io/restartedAt": timeOf(now_ms) } } } } } }))
+}
 
 export const trigger = ({ target: { name, namespace } }: StepOf<"trigger">, number: number): Action =>
   Effect.gen(function*() {

@@ -87,7 +87,7 @@ export class Conditions {
   wait(step: StepOf<"wait">, number: number): Effect.Effect<Ending> {
     const test = testOf(step)
     let result = this.#evaluate(step, test)
-    const isOver = (): boolean => result === undefined || isUndecided(result)
+    const isOver = (): boolean => result === undefined || isUndecided(result) || result.isFinal === true
     this.#onChange = (kind) => {
       if (!isOver() && kind === step.select.kind) result = this.#evaluate(step, test)
     }
@@ -126,12 +126,12 @@ export class Conditions {
       ({ outcome: "ok", unexercised: `step ${number + 1} (${step.type}) asserted nothing: ${why}` })
     if (isUndecided(result)) return unexercised(result.message)
     if (step.optional === true && !matches.hasMatched) return { outcome: "ok" }
-    const { error, ...unmet } = result ?? {}
+    const { error, isFinal = false, ...unmet } = result ?? {}
     // A field that stays absent until the timeout is what a wait has waited for in vain.
     if (error === "other" || (error === "absent" && step.type === "expect")) return unexercised(result!.message)
     const doubt = this.#doubtAbout(step, result === undefined)
     if (doubt !== undefined) return unexercised(doubt)
-    const timedOut = step.type === "wait" ? " (timed out)" : ""
+    const timedOut = step.type === "wait" && !isFinal ? " (timed out)" : ""
     if (result !== undefined) return { outcome: "failed", ...unmet, message: result.message + timedOut + matches.hint }
     if (matches.hasMatched) return { outcome: "ok" }
     const isSpeltRight = matches.namesOnlyWhatExists || this.#steps.some((other) => confirms(other, step.select))

@@ -88,7 +88,6 @@ export interface StepEffect {
 const changes = (step: Step & { readonly target: Target }, state: ApplicationState, hasPods: boolean): boolean => {
   const workload = state.workloads.find((candidate) => nameOf(candidate) === subjectOfTarget(step.target))
   if (step.type === "scale") return workload !== undefined && state.desiredCount(workload) !== step.replicas
-  if (step.type === "restart" && workload?.kind === "Deployment" && workload.spec.paused === true) return false
   if (step.type !== "setImage") return hasPods
   const container = workload?.spec.template.spec?.containers.find(({ name }) => name === step.container)
   return hasPods && container?.image !== step.image

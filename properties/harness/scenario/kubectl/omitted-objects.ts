@@ -1,49 +1,7 @@
 /** Recognises a kubectl step that asks for what Kubernetes has, and a scenario's cluster lacks. */
-import type { Status } from "#model/objects/status.ts"
-import {
-  createdAtStart,
-  isBootstrapFlowControl,
-  isBootstrapPolicy,
-  isLocalApiService
-} from "#properties/framework/expectations/partial-kinds.ts"
+import { createdAtStart } from "#properties/framework/expectations/partial-kinds.ts"
 import { unwrittenFields } from "#model/objects/fields/unwritten.ts"
 import { unwrittenEventText } from "#properties/framework/expectations/event-reasons.ts"
-import { allRows } from "#model/objects/fields.ts"
-import type { Gap } from "#model/objects/fields/row.ts"
-import { adviceFor } from "#harness/checks/unmodelled-fields.ts"
-
-/**
- * By resource: a test for the names of the objects that kube-apiserver creates at its start. The real API server of a
- * scenario lacks the roles and the ConfigMap too, because it runs without RBAC and without a client CA.
- */
-const omitted: Readonly<Record<string, (name: string) => boolean>> = {
-  apiservices: isLocalApiService,
-  flowschemas: isBootstrapFlowControl,
-  prioritylevelconfigurations: isBootstrapFlowControl,
-  clusterroles: isBootstrapPolicy,
-  clusterrolebindings: isBootstrapPolicy,
-  roles: isBootstrapPolicy,
-  rolebindings: isBootstrapPolicy,
-  configmaps: (name) => name === "extension-apiserver-authentication"
-}
-
-/** `field` is that of a refusal's cause, as "spec.ipFamilies[0]". */
-const refusedGapsOf = (field = ""): ReadonlyArray<Gap> =>
-  allRows
-    .filter(({ name }) => field.split(/[.[]/).includes(name))
-    .flatMap(({ gaps }) => gaps.filter(({ isRefused }) => isRefused))
-
-/** Says which such object one of these refusals did not find, or which request Plimsoll does not simulate. */
-export const omittedObjectIn = (refusals: ReadonlyArray<Status>): string | undefined => {
-  const unsimulated = refusals.find(({ code }) => code === 501)
-  if (unsimulated !== undefined) return `${unsimulated.message}. Neither a setting nor --on-kubernetes helps`
-  const [gap] = refusals.flatMap(({ details }) => details?.causes ?? []).flatMap(({ field }) => refusedGapsOf(field))
-  if (gap !== undefined) return `the API server refused what another cluster may accept. ${gap.says}. ${adviceFor(gap)}`
-  const isOmitted = ({ details: { kind = "", name = "" } = {}, reason }: Status): boolean =>
-    reason === "NotFound" && Object.hasOwn(omitted, kind) && omitted[kind]!(name)
-  const { kind, name } = refusals.find(isOmitted)?.details ?? {}
-  return name && `kubectl asked for ${kind}/${name}, which Kubernetes creates and a scenario's cluster lacks`
-}
 
 const kindsIn = (command: string): ReadonlyArray<string> =>
   [...createdAtStart.keys()].filter((kind) => command.toLowerCase().includes(kind.toLowerCase()))

@@ -15,7 +15,8 @@ const drain_ms = 600_000
 const disruptionsOf = ({ created, workload }: Baseline): ReadonlyArray<Step> => {
   const workloads = createdWorkloads(created!.state).filter(({ key }) => !key.endsWith("*"))
   if (workloads.length === 0) return []
-  const restarts = workloads.slice(0, restarts_max).map(({ ref: { kind, name, namespace = "" }, resource }): Step => ({
+  const unpaused = workloads.filter(({ fields }) => fields.get("spec.paused") !== "true")
+  const restarts = unpaused.slice(0, restarts_max).map(({ ref: { kind, name, namespace = "" }, resource }): Step => ({
     type: "restart",
     target: { kind, name, namespace, resource }
   }))

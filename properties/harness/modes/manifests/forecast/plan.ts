@@ -122,6 +122,7 @@ const worstNodes = ({ topology }: LoadedSnapshot, nodes: ReadonlyArray<string>):
 const rollouts = ({ topology }: LoadedSnapshot): ReadonlyArray<Step> =>
   topology.snapshot.objects
     .filter(({ kind }) => ["Deployment", "StatefulSet", "DaemonSet"].includes(kind))
+    .filter((workload) => Reflect.get(workload, "spec").paused !== true)
     .map((workload) => ({ type: "restart", target: targetOf(workload as unknown as ScriptObject) }))
 
 const refuseUnplayable = (requirements: Requirements): void => {
