@@ -118,7 +118,7 @@ export const expectationOf = ({ about, limit }: Claim, kind: Application["kind"]
 const moduleOf = ({ about, limit }: Claim, kind: Application["kind"]): string => {
   const count = {
     replicas: "object.spec.replicas",
-    pods: "[...now.pods.values()].length",
+    pods: "now.pods.all().length",
     ready: "object.spec.replicas - (object.status.readyReplicas ?? 0)"
   }[about]
   const constructor = about === "ready" ? "eventually" : "always"

@@ -6,6 +6,7 @@ import type { ScriptObject, Warning } from "#model/events/steps.ts"
 import { type Manifest, notSimulated } from "#model/objects/not-simulated.ts"
 import { subjectOf } from "#harness/run/script/apply.ts"
 import { knownSecrets } from "#harness/secrets/known-secrets.ts"
+import { refusedFieldIn } from "#harness/run/script/omitted-objects.ts"
 
 /** A session may last for days. */
 const warnings_max = 50
@@ -15,6 +16,8 @@ export class ClientNotes {
   /** By message, with the first object that got it. */
   readonly #warnings = new Map<string, Warning>()
   readonly #affected = new Map<string, Manifest>()
+  /** Why a client may have acted otherwise than in a real cluster. */
+  readonly doubts = new Set<string>()
   readonly #webhookHosts: ReadonlyArray<string> | undefined
 
   constructor(webhookHosts?: ReadonlyArray<string>) {
@@ -28,6 +31,8 @@ export class ClientNotes {
       if (this.#warnings.has(message) || this.#warnings.size === warnings_max) continue
       this.#warnings.set(message, { id: "client.api-warning", subject, message })
     }
+    const refused = result.type === "status" ? refusedFieldIn([result.status]) : undefined
+    if (refused !== undefined) this.doubts.add(`${subject}: ${refused}`)
     if (result.type !== "object" || request.verb === "get" || this.#affected.size === objects_max) return
     if (notSimulated([result.object], true).length > 0) this.#affected.set(subject, result.object)
     else this.#affected.delete(subject)

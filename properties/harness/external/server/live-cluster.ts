@@ -277,6 +277,11 @@ export class LiveCluster implements Backend {
     return this.#committed.get(resource) ?? new Map()
   }
 
+  /** The committed objects of all resources. */
+  get objects(): ReadonlyArray<ApiObject> {
+    return [...this.#committed.values()].flatMap((objects) => [...objects.values()])
+  }
+
   send(userAgent: string, request: Request, onMail?: Waiting["onMail"], relay?: Relay): ReturnType<Backend["send"]> {
     return this.#send({ userAgent, ...relay && { relay } }, request, onMail)
   }

@@ -1,6 +1,8 @@
 /** Reads the waivers that an object's annotations declare. */
+import type { Accepted, ScriptObject } from "#model/events/steps.ts"
 import { BadInput } from "#harness/files/bad-input.ts"
 import type { Manifest } from "#harness/manifests/render/manifest.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
 
 /** Accepts the violations of a property, or the warnings with an id, for one object. */
 export interface Waiver {
@@ -24,3 +26,9 @@ export const annotatedWaivers = (subject: string, { file, lineOf, object }: Mani
     }
     return { property: key.slice(waiverPrefix.length), object: subject, reason, source: { file, line } }
   })
+
+/** The waivers in the annotations of an object that a cluster has stored. */
+export const waiversOn = (object: ScriptObject): ReadonlyArray<Accepted> =>
+  Object.keys(Object(object.metadata).annotations ?? {})
+    .filter((key) => key.startsWith(waiverPrefix))
+    .map((key) => ({ object: subjectOf(object), property: key.slice(waiverPrefix.length) }))

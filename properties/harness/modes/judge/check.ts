@@ -32,6 +32,7 @@ import { objectComplete } from "#harness/modes/judge/check/incomplete-objects.ts
 import { laterReleaseDoubt, releaseInFlag, statedReleaseDoubt } from "#harness/options/kubernetes-flag.ts"
 import { blamingIds, withoutSecondReading, withPossiblePauses } from "#harness/modes/judge/check/possible-pauses.ts"
 import { TrueContents } from "#harness/modes/judge/check/true-contents.ts"
+import { type FoundFields, SimulatedFields } from "#harness/modes/judge/check/simulated-fields.ts"
 
 export interface Given extends Choice {
   readonly ahead_ms?: number
@@ -107,16 +108,21 @@ interface InputCoverage {
   readonly recorded?: string
 }
 
-const checkTrace =
-  async (source: Source, facts: Facts, checker: ExternalChecker, isSimulatedRun: boolean): Promise<InputCoverage> => {
+const checkTrace = async (
+  source: Source, facts: Facts, checker: ExternalChecker, isSimulatedRun: boolean, fields: SimulatedFields
+): Promise<InputCoverage> => {
   // A simulated run records everything, so an absent event did not happen.
   const metNeeds = new Set<Need>(isSimulatedRun ? everything : ["times"])
-  const { broke } = await readTraceInto(source, facts, checker, ({ event }: Line) => {
+  const { broke } = await readTraceInto(source, facts, checker, (line: Line) => {
+    const { event } = line
+    fields.onEvent(line)
     if (isChange(event)) metNeeds.add("objects").add(event.resource as Need)
     else metNeeds.add(needOf(event.type))
   }, (header) => {
     const input = inputIn(header)
-    if (input !== undefined) checker.beginRun(input, header.broke !== undefined)
+    if (input === undefined) return
+    checker.beginRun(input, header.broke !== undefined)
+    fields.begin(input)
   })
   return { metNeeds, partial: new Set(), ...broke === undefined ? {} : { recorded: storedId(broke) } }
 }
@@ -158,6 +164,7 @@ interface Checked {
   readonly judged: Judged
   /** The resources of which the input has only some objects. That may show only at its end. */
   readonly partial: ReadonlySet<string>
+  readonly fields: FoundFields
 }
 
 const check = async (
@@ -187,8 +194,10 @@ const check = async (
     ...options.rest_ms === undefined ? {} : { rest_ms: options.rest_ms } })
   const contents = own.length === 0 || options.keepsContents === true ? undefined
     : new TrueContents(own.map(({ id }) => id))
+  const fields = new SimulatedFields(allowances)
   const { coverage, metNeeds, partial, recorded } = await (trace === undefined
-    ? checkCluster(sources, facts, checker, options, contents) : checkTrace(trace, facts, checker, isSimulatedRun))
+    ? checkCluster(sources, facts, checker, options, contents)
+    : checkTrace(trace, facts, checker, isSimulatedRun, fields))
   const isSnapshot = used.every(({ form }) => form === "snapshot")
   const verdicts =
     [...checker.verdicts(metNeeds, partial), ...ofStreams(facts.streams, allowances)].map((one): Verdict =>
@@ -218,11 +227,12 @@ const check = async (
       allowed.some((breach) => allowancesFor(allowances, id, breach).includes(allowance))))
       .filter((allowance) => !checker.fieldDoubts.usedAllowances.has(allowance))
   }
-  return { judged, partial }
+  return { judged, partial, fields: fields.found }
 }
 
 export interface Judgement {
   readonly judged: Judged
+  readonly fields: FoundFields
   /** The header of a trace, unless it is longer than the head of the file. */
   readonly header: Header | undefined
   /** Sends the same events to `sink`, without checking them. Rejects with BadInput. */
@@ -253,7 +263,7 @@ export const judgeInput = async (
   const files = await Promise.all(opened.map((file) => complete?.(file) ?? file))
   const header = files.find(({ form }) => form === "trace")?.firstRecords[0]?.value as Header | undefined
   const judge = async (reading: Reading): Promise<Judgement> => {
-    const { judged, partial } = await check(files, allowances, selection, reading)
+    const { fields, judged, partial } = await check(files, allowances, selection, reading)
     const hasCaches = header === undefined && files.some(({ form }) => form !== "snapshot" && form !== "other")
     const blaming = hasCaches ? blamingIds(judged).filter((id) => !selection.own.some((own) => own.id === id)) : []
     const again = async (): Promise<ReadonlyArray<Verdict>> => {
@@ -263,7 +273,7 @@ export const judgeInput = async (
       return second.judged.verdicts
     }
     const certain = blaming.length === 0 ? judged : withPossiblePauses(judged, await again())
-    return { header, judged: certain, readAgain: (sink) => readAgain(files, sink, reading, partial) }
+    return { fields, header, judged: certain, readAgain: (sink) => readAgain(files, sink, reading, partial) }
   }
   try {
     return await judge({ ...options, sortsAudit: false })

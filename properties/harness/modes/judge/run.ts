@@ -16,6 +16,7 @@ import { judgeStore } from "#harness/modes/judge/store/run.ts"
 import { completeTrace } from "#harness/modes/judge/complete-trace.ts"
 import { readingProgress } from "#harness/recordings/read/progress.ts"
 import { type Paged, warnOfPage, writePageWithChain } from "#harness/report/write-pages.ts"
+import { withFieldGaps } from "#harness/manifests/fields/verdict.ts"
 
 const pages_max = 10
 const bounds: Bounds = { events: 200_000, changes: 10_000, endsAtGaps: true }
@@ -57,7 +58,7 @@ export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: 
   const violations = [...judged.unknownCharts, ...judged.verdicts.flatMap((verdict) => verdict.violations ?? [])]
   blameUser(violations, choice)
   const pages = violations.length === 0 ? new Map<string, never>() : await writeJudgePages(judgement, out)
-  return {
+  const report: Report = {
     ...evidenceOf(judged, choice, pages),
     warnings: judged.unusedAllowances.map(({ object, property, where }) => ({
       id: "judge.unused-allowance",
@@ -69,4 +70,6 @@ export const runJudge = async (flags: JudgeFlags, { isVerbose, out, progress }: 
     isPrivate: true,
     json: () => judged
   }
+  const properties = choice.properties ?? []
+  return withFieldGaps(report, { ...judgement.fields, sources: new Map(), properties, isScenario: true })
 }

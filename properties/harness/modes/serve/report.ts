@@ -18,6 +18,10 @@ import type { Fact } from "#traces/page-data/campaign.ts"
 import { breaksOwnSpecification } from "#harness/checks/blame.ts"
 import { claimsBeside, ownFailureOf } from "#harness/report/own-failures.ts"
 import type { Replaced } from "#model/events/replaceable.ts"
+import type { Accepted } from "#model/events/steps.ts"
+import type { FieldUse } from "#harness/manifests/fields/uses.ts"
+import { withFieldGaps } from "#harness/manifests/fields/verdict.ts"
+import { blameUser } from "#harness/options/user-properties.ts"
 
 /** Plain data, because an API server under envtest passes it on in a file. */
 export interface Session extends Omit<ServerVerdict, "verdict"> {
@@ -25,6 +29,10 @@ export interface Session extends Omit<ServerVerdict, "verdict"> {
   readonly cases: CaseCounts
   readonly warnings: ReadonlyArray<Warning>
   readonly notSimulated: ReadonlyArray<string>
+  readonly fieldUses: ReadonlyArray<FieldUse>
+  readonly waivers: ReadonlyArray<Accepted>
+  /** The violations that are exceptions of a property. */
+  readonly thrown: ReadonlyArray<Broken>
 }
 
 export const violationJson = ({ at_ms, id, kind, message, says }: Broken): ServerVerdict["violations"][number] => ({
@@ -100,9 +108,36 @@ export const sessionsReport = (
   }
 }
 
+/** A field that is not modelled decides as little as it does in a scenario. */
+export const withSessionGaps = (report: Report, sessions: ReadonlyArray<Session>, { all }: Selection): Report =>
+  withFieldGaps(report, {
+    sources: new Map(),
+    uses: sessions.flatMap(({ fieldUses }) => fieldUses),
+    waivers: sessions.flatMap(({ waivers }) => waivers),
+    properties: all,
+    isScenario: true
+  })
+
+/** Throws BadInput if a property of the user has thrown an exception. */
+export const blameProperties = (sessions: ReadonlyArray<Session>, { own }: Selection): void =>
+  blameUser(
+    sessions.flatMap(({ thrown }) => thrown),
+    { properties: own }
+  )
+
 const verdictOf = (session: Session, { verdict }: Conclusion): SessionVerdict => ({
   verdict,
-  ...Struct.omit(session, ["cases", "findings", "notSimulated", "undecided", "violations", "warnings"])
+  ...Struct.omit(session, [
+    "cases",
+    "fieldUses",
+    "findings",
+    "notSimulated",
+    "thrown",
+    "undecided",
+    "violations",
+    "waivers",
+    "warnings"
+  ])
 })
 
 /** `properties` is the file of the user's properties. */
@@ -112,7 +147,7 @@ export const serveReport = (session: Session, selection: Selection, properties?:
   const ofComponent = replaced && replacedParts(replaced, common.claims)
   const when = replaced === undefined ? `${duration(after_ms)} after` : "by the end of"
   const defects = replaced?.knownDefects.map((defect) => ({ ...defect, count: defect.cases })) ?? []
-  return {
+  const report: Report = {
     ...common,
     claims: ofComponent?.claims ?? common.claims,
     knownDefects: [...(common.knownDefects ?? []), ...defects],
@@ -128,6 +163,8 @@ export const serveReport = (session: Session, selection: Selection, properties?:
     sentences: { held: "no property was violated in this session" },
     json: (conclusion) => verdictOf(session, conclusion)
   }
+  // The checks of an external component know these fields themselves.
+  return replaced === undefined ? withSessionGaps(report, [session], selection) : report
 }
 
 /** The verdict of one session by itself. */

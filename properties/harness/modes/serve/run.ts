@@ -6,7 +6,7 @@ import { prepare, type Prepared } from "#harness/manifests/application/prepare.t
 import { requirePosix } from "#harness/processes/posix.ts"
 import { BadInput, readText, writeBytes } from "#harness/report/outcome.ts"
 import { runSession } from "#harness/modes/serve/session.ts"
-import { serveReport } from "#harness/modes/serve/report.ts"
+import { blameProperties, serveReport } from "#harness/modes/serve/report.ts"
 import { plural } from "#harness/report/terminal.ts"
 import type { Topology } from "#harness/generate/run-input.ts"
 import { readClusterDescription } from "#harness/manifests/cluster-description.ts"
@@ -77,7 +77,7 @@ export const serveCluster = async (given: ServeFlags, context: ModeContext): Pro
   checkExpectationsFile(properties, { objects: prepared.application.objects, isComplete: false })
   const { options: checks, selection } = judging(undefined, await loadChoice({ properties }))
   let ownRequests = 0
-  const session = await runSession({
+  const served = await runSession({
     input, checks, port, listening: { host }, properties, out, say, endsWithParent: given.endWithParent, faults,
     signal: context.signal, secretValues: given.secretValues,
     owns: command.length === 0 ? undefined : { command, network: await programNetwork(given) },
@@ -93,6 +93,10 @@ export const serveCluster = async (given: ServeFlags, context: ModeContext): Pro
         "Ctrl-C ends the session and prints the verdict.\n")
     }
   })
+  blameProperties([served], selection)
+  // These include what the manifests leave open about the cluster, such as a storage driver.
+  const ofManifests = profile === "cluster" ? prepared.application.fieldUses ?? [] : []
+  const session = { ...served, fieldUses: [...ofManifests, ...served.fieldUses] }
   const isSilent = command.length > 0 && session.requests === ownRequests
   const undecided = isSilent ? [`${command[0]} sent no request, so nothing of it was checked`] : session.undecided
   if (input.topology.snapshot === undefined) return serveReport({ ...session, undecided }, selection, properties)

@@ -22,6 +22,11 @@ import { liveFinding, type Session, violationJson } from "#harness/modes/serve/r
 import { withReached } from "#harness/report/claims.ts"
 import type { Options } from "#harness/run.ts"
 import { type Endpoint, realTimeEndpoint } from "#harness/external/server/private-server.ts"
+import type { ScriptObject } from "#model/events/steps.ts"
+import type { Topology } from "#harness/generate/run-input.ts"
+import { fieldUsesIn } from "#harness/manifests/fields/uses.ts"
+import { waiversOn } from "#harness/manifests/application/read-waivers.ts"
+import { subjectOf } from "#harness/run/script/apply.ts"
 
 export interface SessionOptions {
   readonly input: RunInput
@@ -77,20 +82,33 @@ const parentEnded: Effect.Effect<void> = Effect.gen(function* () {
   while (process.ppid === parent) yield* Effect.sleep(parentCheck_ms)
 })
 
+/** The fields that are not modelled, in the objects that exist and in those that a client has written. */
+const fieldUsesOf = (cluster: LiveCluster, { kubernetes }: Topology): Pick<Session, "fieldUses" | "waivers"> => {
+  const unowned = cluster.objects.filter(({ metadata }) => metadata.ownerReferences === undefined)
+  const bySubject = new Map([...cluster.notes.objects, ...unowned as Array<ScriptObject>]
+    .map((object) => [subjectOf(object), object]))
+  const objects = [...bySubject.values()]
+  return { fieldUses: fieldUsesIn(objects, undefined, kubernetes), waivers: objects.flatMap(waiversOn) }
+}
+
 /** Lets the cluster settle, and writes the trace. */
 export const finishSession = async (
   cluster: LiveCluster, files: SessionFiles, properties: string | undefined, signal: AbortSignal | undefined
 ): Promise<Session> => {
   const { cases, input, released, replacedCases, result } = await cluster.finish(signal)
   files.finish(headerOf(input, result.broken, { why: "a session of plimsoll serve" }))
+  // Nothing runs in a cluster without nodes, as under envtest.
+  const hasNodes = input.topology.workers.length > 0
   return {
-    undecided: result.undecided, isQuiescent: result.rested, requests: cluster.requests,
+    ...hasNodes ? fieldUsesOf(cluster, input.topology) : { fieldUses: [], waivers: [] },
+    thrown: result.all.filter(({ thrownBy }) => thrownBy !== undefined),
+    undecided: [...result.undecided, ...hasNodes ? cluster.notes.doubts : []],
+    isQuiescent: result.rested, requests: cluster.requests,
     violations: result.all.map(violationJson), cases: withReached(cases, result.reached),
     findings: result.all.map((broken) =>
       liveFinding(broken, { trace: files.trace, violations: result.all }, properties)),
     warnings: cluster.notes.warnings.map(({ id, message, subject }) => ({ id, message: `${subject}: ${message}` })),
-    // Nothing runs in a cluster without nodes, as under envtest.
-    notSimulated: input.topology.workers.length > 0 ? cluster.notes.notSimulated : [],
+    notSimulated: hasNodes ? cluster.notes.notSimulated : [],
     overruledObjects: released.overruled,
     foreignWrites: released.writes, releasedObjects: released.size, session_ms: input.safety_ms,
     after_ms: result.counts.virtual_ms - input.safety_ms, lines: result.counts.lines, trace: files.trace,

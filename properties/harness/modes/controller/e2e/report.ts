@@ -13,7 +13,7 @@ import { limited } from "#harness/report/summary.ts"
 import { subjectOf } from "#harness/run/script/apply.ts"
 import { knownSecrets } from "#harness/secrets/known-secrets.ts"
 import { clockOf, type Program } from "#harness/external/program.ts"
-import { serveReport, type Session } from "#harness/modes/serve/report.ts"
+import { blameProperties, serveReport, type Session } from "#harness/modes/serve/report.ts"
 import type { Fact } from "#traces/page-data/campaign.ts"
 
 export interface Tested {
@@ -81,6 +81,7 @@ export const e2eReport = (concluding: Concluding): Report => {
   const whole: Session = {
     ...session,
     ...(faults && { faults: faults.counts }),
+    waivers: [...session.waivers, ...input.waivers],
     cases: { ...session.cases, ...conduct.cases },
     findings: session.findings.map((finding) => ({
       ...finding,
@@ -89,6 +90,7 @@ export const e2eReport = (concluding: Concluding): Report => {
     warnings: warnings.filter((warning) => !isDoubtful(warning)),
     undecided: [...undecidedOf(concluding), ...warnings.filter(isDoubtful).map(doubtfulText), ...session.undecided]
   }
+  blameProperties([session], selection)
   const served = serveReport(whole, { ...selection, all: [...selection.all, ...conductProperties] }, flags.properties)
   // The exit code of interrupted tests says nothing about the controller.
   const suiteExitCode = concluding.isInterrupted ? 0 : (tests?.exitCode ?? 0)

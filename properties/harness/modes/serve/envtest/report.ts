@@ -1,7 +1,7 @@
 /** Joins the result of a test suite with the sessions of its API servers. */
 import type { Selection } from "#harness/checks/selection.ts"
 import { plural, sumOf } from "#harness/counts.ts"
-import { type Session, sessionsReport } from "#harness/modes/serve/report.ts"
+import { type Session, blameProperties, sessionsReport, withSessionGaps } from "#harness/modes/serve/report.ts"
 import { commandText } from "#harness/report/command-text.ts"
 import { listed, type Report } from "#harness/report/report.ts"
 import type { Report as ServerReport } from "#harness/external/server/verdict.ts"
@@ -19,17 +19,19 @@ const missingVerdicts = (servers: ReadonlyArray<ServerResult>): ReadonlyArray<st
   return lost.map(({ error = "it was killed" }) => `an API server ended without a verdict: ${error}`)
 }
 
+/** Throws BadInput if a property of the user has thrown an exception. */
 export const suiteReport = (
   suiteExitCode: number,
   servers: ReadonlyArray<ServerResult>,
   selection: Selection
 ): Report => {
   const sessions = servers.flatMap(({ evidence }) => evidence ?? [])
+  blameProperties(sessions, selection)
   const common = sessionsReport(sessions, selection)
   const ignoredFlags = [...new Set(servers.flatMap((server) => server.ignoredFlags))]
   const suspects = sessions.filter(({ undecided }) => suiteExitCode !== 0 || undecided.length > 0)
   const requests = sumOf(sessions, (session) => session.requests)
-  return {
+  const report: Report = {
     ...common,
     suiteExitCode,
     undecided: [...common.undecided, ...missingVerdicts(servers)],
@@ -50,4 +52,5 @@ export const suiteReport = (
       sessions: servers.flatMap(({ session }) => session ?? [])
     })
   }
+  return withSessionGaps(report, sessions, selection)
 }
