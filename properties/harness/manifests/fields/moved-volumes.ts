@@ -1,4 +1,7 @@
-/** Notices when a run depends on what an unknown storage driver does: a second node uses one of its volumes. */
+/**
+ * Notices when a run depends on what an unknown storage driver does: a second node uses one of its volumes, or the
+ * driver has placed a volume before the pod, which cannot go everywhere.
+ */
 import type { Pod } from "#model/objects/pod.ts"
 import type { Gap } from "#model/objects/fields/row.ts"
 import { claimsOf, driver, provisionedBy } from "#model/objects/volume-constants.ts"
@@ -10,10 +13,14 @@ import type { FieldUse } from "#harness/manifests/fields/uses.ts"
 export const unknownDriver: Gap = {
   decides: "start",
   says:
-    "A second node uses one of its volumes, and Plimsoll does not know whether this driver allows that; " +
+    "Plimsoll does not know which nodes can use a volume of this driver; " +
     `annotate the class with ${volumesKey}: ${volumesValues.join(" | ")}`,
   isStricter: true
 }
+
+const isConstrained = (pod: Pod): boolean =>
+  claimsOf(pod).length > 1 ||
+  (pod.spec.nodeSelector ?? pod.spec.affinity ?? pod.spec.topologySpreadConstraints) !== undefined
 
 export class MovedVolumes {
   readonly #state: ApplicationState
@@ -40,7 +47,8 @@ export class MovedVolumes {
       if (storageClass === undefined || !hasUnknownDriver(storageClass)) continue
       const workload = nameOf(state.rootOf(pod))
       const first = this.#first.getOrInsert(volume.metadata.name, { node, workload })
-      if (first.node === node) continue
+      const mayNotSuit = storageClass.volumeBindingMode === "Immediate" && isConstrained(pod)
+      if (first.node === node && !mayNotSuit) continue
       this.#affected.getOrInsert(nameOf(storageClass), new Set()).add(first.workload).add(workload)
     }
   }
