@@ -6,6 +6,7 @@ import { distinctFindings, joinedReport } from "#harness/search/results/shard-re
 import { onRecordings } from "#harness/search/known-defects/report.ts"
 import { usersIn } from "#harness/search/guided/plan.ts"
 import { judging } from "#harness/options/checks.ts"
+import { statedReleaseDoubt } from "#harness/options/kubernetes-flag.ts"
 import type { ModeContext } from "#harness/options/mode.ts"
 import { loadChoice } from "#harness/options/user-properties.ts"
 import { BadInput, probeDirectory } from "#harness/report/outcome.ts"
@@ -48,9 +49,10 @@ export const mergeShards = async (
   const report = await shrinkAndReport(withoutReported(campaign), { shrinkSeconds, choice, recorded }, context)
   const isUnverified = basis === undefined && properties !== undefined
   const doubts = isUnverified ? [`the shards are too old to show that they checked this version of ${properties}`] : []
+  const ofRelease = kubernetes && statedReleaseDoubt(kubernetes)
   return {
     ...report,
     findings: [...report.findings, ...distinctFindings(findings)],
-    undecided: [...report.undecided, ...doubts]
+    undecided: [...report.undecided, ...doubts, ...(ofRelease === undefined ? [] : [ofRelease])]
   }
 }
