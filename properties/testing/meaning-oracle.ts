@@ -169,3 +169,32 @@ export const verdictOn = (
   if (!holdsOn(breach < 0 ? trace : trace.slice(0, breach), formula, repeatsFrom_ms)) return "violated"
   return breach < 0 && statesOf(trace).some((state) => casesIn(state, formula).length > 0) ? "held" : "inconclusive"
 }
+
+/** An `always` about each object of a kind, or about the list of them. */
+export interface Invariant {
+  readonly kind: string
+  readonly isOfEachObject: boolean
+  /** Gets a list of one object, or of all. */
+  readonly isTrue: (objects: ReadonlyArray<Item>) => boolean
+  /** True if it may be false before it is first true. */
+  readonly hasStartUp: boolean
+}
+
+/** True if no start-up can excuse it: it is false after it was true of some object, or at the end. */
+export const isFalsified = (trace: ReadonlyArray<Line>, invariant: Invariant): boolean => {
+  const { hasStartUp, isOfEachObject, isTrue, kind } = invariant
+  const begun = new Set<string>()
+  let isFalseNow = false
+  for (const state of statesOf(trace)) {
+    const objects = listIn(state, `${kind.toLowerCase()}s`)
+    const subjects = isOfEachObject ? objects.map((object) => [object]) : [objects]
+    isFalseNow = false
+    for (const subject of subjects) {
+      const key = isOfEachObject ? subject[0].metadata.uid : ""
+      if (subject.length > 0 && (!hasStartUp || isTrue(subject))) begun.add(key)
+      if (begun.has(key) && !isTrue(subject)) return true
+      isFalseNow ||= !isTrue(subject)
+    }
+  }
+  return isFalseNow
+}
