@@ -107,6 +107,21 @@ const checkUsedStore = async ({ key }: UsedStore): Promise<string> => {
 
 const ofModes = Object.entries(commandLines()).map(([mode, lines]) => [mode, repetitionsOf(lines)])
 
+/** The default sample leaves out these kinds, whose cases take the longest. */
+const costly = [
+  "campaign",
+  "workload",
+  "crash-each-write",
+  "manifests",
+  "design",
+  "controller",
+  "scenario",
+  "serve",
+  "envtest",
+  "model-check-manifests",
+  "chart"
+]
+
 itHolds<Repetition | UsedStore>({
   name: "Again",
   kinds: {
@@ -117,9 +132,9 @@ itHolds<Repetition | UsedStore>({
       ...one,
       edited: Object.keys(notes)
     })),
-    results: repetitionsOf(commandLinesOf("workload")).map((one) => ({ ...one, copies: true })),
+    results: repetitionsOf(commandLinesOf("workload")).map((one) => ({ ...one, edited: [], copies: true })),
     store: fc.record({ key: fc.stringMatching(/^(?:\/|\/registry\/)?[a-z]{1,8}(?:\/[a-z]{1,4})?$/) })
   },
-  sample: { campaign: 0, controller: 0, design: 0, manifests: 0, serve: 0, envtest: 0, workload: 0 },
+  sample: Object.fromEntries(costly.map((kind) => [kind, 0])),
   check: (input) => ("key" in input ? checkUsedStore(input) : repeat(input))
 })

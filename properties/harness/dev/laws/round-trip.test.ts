@@ -6,7 +6,7 @@ import * as fc from "fast-check"
 import { expect } from "vitest"
 import { flagWords } from "#harness/report/command-text.ts"
 import { type CommandLine, commandLines, commandLinesOf, runLine } from "#properties/testing/laws/command-lines.ts"
-import { propertiesOf } from "#properties/testing/laws/inputs.ts"
+import { propertiesOf, yamlOf } from "#properties/testing/laws/inputs.ts"
 import { itHolds } from "#properties/testing/laws/play.ts"
 import { type Files, type Ran, Scratch, verdictOf } from "#properties/testing/laws/scratch.ts"
 
@@ -207,6 +207,21 @@ const shardsOf = (shard: string, isWanted: (line: CommandLine) => boolean): fc.A
     )
   )
 
+/** The scenario leaves a pod stuck on purpose, and selects only the properties that this does not violate. */
+const stuckPods: fc.Arbitrary<CommandLine> = fc
+  .record({
+    selection: fc.constantFrom<object>(
+      { only: ["app.step-succeeds"] },
+      { skip: ["app.pod-*", "app.rollout-finishes"] }
+    ),
+    seconds: fc.integer({ min: 1, max: 60 })
+  })
+  .map(({ seconds, selection }) => {
+    const steps = [{ kubectl: "create deployment web --image missing/web:1" }, { advance: `${seconds}s` }]
+    const files = { "stuck.scenario.yaml": yamlOf({ cluster: { nodes: 1 }, ...selection, steps }) }
+    return { mode: "scenario", flags: { file: "stuck.scenario.yaml", shrinkSeconds: 0 }, files }
+  })
+
 const deadlock: CommandLine = {
   mode: "model-check-manifests",
   flags: { filename: ["web.yaml"], cluster: "cluster.yaml", faults: "none" },
@@ -216,16 +231,29 @@ const deadlock: CommandLine = {
   }
 }
 
+/** The default sample leaves out these kinds, whose cases take the longest. */
+const costly = [
+  "campaign",
+  "crash-each-write",
+  "manifests",
+  "design",
+  "controller",
+  "scenario",
+  "serve",
+  "envtest",
+  "model-check-manifests",
+  "shard",
+  "two-shards",
+  "secret-setting",
+  "saved-order"
+]
+
 itHolds<Trip>({
   name: "Round trip",
   kinds: {
     ...Object.fromEntries(Object.entries(commandLines()).map(([mode, lines]) => [mode, tripsOf(lines)])),
     selection: tripsOf(commandLinesOf("scenario", ["properties", "only"])),
-    "stuck-pod": tripsOf(
-      commandLinesOf("scenario", ["only"]).filter(
-        (line) => line.application!.pods === "missing" && String(line.flags["only"]) === "app.step-succeeds"
-      )
-    ),
+    "stuck-pod": tripsOf(stuckPods),
     shard: shardsOf("1/1", ({ claim }) => claim!.limit === 50),
     "violated-shard": shardsOf(
       "1/1",
@@ -241,6 +269,6 @@ itHolds<Trip>({
       .tuple(tripsOf(fc.constant(deadlock)), fc.integer({ min: 2, max: 3 }))
       .map(([trip, surge]) => ({ ...trip, strategy: `{ rollingUpdate: { maxSurge: ${surge} } }` }))
   },
-  sample: { campaign: 0, controller: 0, design: 0, manifests: 0, serve: 0, envtest: 0, "two-shards": 0 },
+  sample: Object.fromEntries(costly.map((kind) => [kind, 0])),
   check
 })
