@@ -1,4 +1,5 @@
 /** Progress of long work, on stderr: a bar that is redrawn on a terminal, and elsewhere a line every 10 seconds. */
+import { shownText } from "#harness/processes/outlet.ts"
 
 export interface ProgressOutput {
   readonly isTTY?: boolean
@@ -25,11 +26,12 @@ export class Progress {
   }
 
   /** May be called as often as the caller likes. `done` is the completed fraction, from 0 to 1. */
-  update(done: number, text: string): void {
+  update(done: number, given: string): void {
     const now_ms = this.#now_ms()
     const { columns, isTTY = false } = this.#output
     if (now_ms - this.#lastUpdateAt_ms < (isTTY ? redrawInterval_ms : lineInterval_ms)) return
     this.#lastUpdateAt_ms = now_ms
+    const text = shownText(given)
     const elapsed = `${Math.round((now_ms - this.#began_ms) / 1000)} s`
     if (!isTTY) return void this.#output.write(`${elapsed}: ${text}\n`)
     const bar = "#".repeat(Math.round(Math.min(1, done) * barWidth)).padEnd(barWidth, "-")

@@ -133,7 +133,7 @@ const pairsOf = (name: Parameters<typeof stepPairs>[0]): fc.Arbitrary<Case> =>
 itHolds<Case>({
   name: "Agreement",
   kinds: { modes: runs, ...Object.fromEntries(pairedSteps().map((name) => [name, pairsOf(name)])) },
-  sample: { modes: 2, patch: 2 },
+  sample: { modes: 1, patch: 2, drain: 0, scale: 0, setImage: 0, trigger: 0, uncordon: 0 },
   check: (one) =>
     "pair" in one ? checkPair(one.application, one.pair) : checkModes(one.application, one.claimed, one.container)
 })

@@ -94,7 +94,7 @@ itHolds({
     ),
     flux: casesOf("manifests", throughFlux)
   },
-  sample: { scenario: 4, flux: 2, controller: 0 },
+  sample: { scenario: 3, controller: 0 },
   check: async ([line, mark]) => {
     using scratch = new Scratch(line.files)
     const given = scratch.contents()

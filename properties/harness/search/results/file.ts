@@ -4,6 +4,7 @@
  */
 import { closeSync, openSync, writeFileSync } from "node:fs"
 import { describeFileError } from "#harness/files/bad-input.ts"
+import { shownText } from "#harness/processes/outlet.ts"
 import { createOutDirectory, version } from "#harness/report/outcome.ts"
 import { warn } from "#harness/report/output-directory.ts"
 import { simulatorVersion } from "#harness/run/simulator-version.ts"
@@ -38,7 +39,7 @@ export class ResultsFile {
   write(line: Header | ResultLine): void {
     if (this.#descriptor === undefined) return
     try {
-      writeFileSync(this.#descriptor, `${JSON.stringify(line)}\n`)
+      writeFileSync(this.#descriptor, `${shownText(JSON.stringify(line))}\n`)
     } catch (error) {
       warn(`cannot write ${this.#path}: ${describeFileError(error)}`)
       this.close()
