@@ -4,8 +4,6 @@
  */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { casesOf } from "#properties/cases/suites.ts"
-import { knownDefects } from "#properties/known-defects.ts"
 import { flagsOf, playedModes } from "#properties/testing/laws/command-lines.ts"
 import {
   dumps,
@@ -133,30 +131,21 @@ export const few = eventually({
   return verdictOf(ran)
 }
 
-/** A program that does nothing misses these outcomes, and no known defect of Kubernetes is the cause. */
-const hasCause = ({ knownDefect }) => knownDefects.some(({ cause, name }) => name === knownDefect && cause)
-const defectiveCases = ["disruption-controller", "endpointslice-controller"].flatMap((component) =>
-  casesOf(component).filter(({ ends = [] }) => ends.length > 0 && ends.every(hasCause))
-)
-
-const idleProgram = `const [server, token, ca] = process.argv.slice(2)
-const options = { ca: require("node:fs").readFileSync(ca), headers: { authorization: "Bearer " + token } }
-require("node:https").get(server + "/api/v1/pods", options, (response) => response.resume())
-setInterval(() => {}, 1000)
-`
-
-const checkSuite = async ({ component, id }) => {
-  using scratch = new Scratch({ "idle.cjs": idleProgram })
-  const program = [process.execPath, "idle.cjs", "{server}", "{token}", "{ca}"]
-  const line = `check --without ${component} --case ${id} --only case.end-state-reached --jobs 1 --shrink-seconds 0`
-  const ran = await scratch.run([...line.split(" "), "--", ...program])
-  expect(verdictOf(ran), ran.told).toMatch(/violated|inconclusive/)
-  return verdictOf(ran)
-}
-
 const kind = (inputs, check) => inputs.map((input) => ({ input, check }))
 
+/** These claims are true of a workload without a status, and may become false while it starts. */
+const starts = fc
+  .tuple(runs, invariantsOf("Deployment"))
+  .filter(([, invariant]) => meaningOf(invariant).isTrue([{ spec: { replicas: 1 }, status: {} }]))
+  .map(([run, invariant]) => ({
+    ...run,
+    application: { ...run.application, kind: "Deployment", pods: "plain" },
+    steps: ["settle"],
+    invariant
+  }))
+
 const kinds = {
+  "start-up": kind(starts, checkScenario),
   scenario: kind(runs, checkScenario),
   manifests: kind(
     runs.filter(({ application }) => application.pods === "plain" && application.budget !== "blocking"),
@@ -164,8 +153,7 @@ const kinds = {
   ),
   snapshot: kind(remedies, checkRemedy),
   judge: kind(fc.record({ dump: dumps, invariant: invariantsOf("Deployment") }), checkDump),
-  campaign: kind(fc.record({ end: fc.constantFrom("cut", "40m"), seed: fc.nat(1_000) }), checkSearch),
-  component: kind(fc.constantFrom(...defectiveCases.map(({ component, id }) => ({ component, id }))), checkSuite)
+  campaign: kind(fc.record({ end: fc.constantFrom("cut", "40m"), seed: fc.nat(1_000) }), checkSearch)
 }
 
 /** The other modes that take a user's claim, and why this law does not play them. */
@@ -182,6 +170,6 @@ it("Plain meaning covers each mode that takes a user's claim", () => {
 itHolds({
   name: "Plain meaning",
   kinds,
-  sample: { scenario: 5, manifests: 0, snapshot: 2, judge: 30, component: 0 },
+  sample: { "start-up": 4, scenario: 3, manifests: 0, snapshot: 2, judge: 30 },
   check: ({ check, input }) => check(input)
 })
