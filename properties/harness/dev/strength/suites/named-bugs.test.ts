@@ -30,3 +30,13 @@ it.each([
   expect(violationsWith({})).toEqual([])
   expect(violationsWith(bug)).toMatchObject([{ found: expect.stringContaining(symptom) }])
 })
+
+it.each([
+  ["disruption-controller", "budget-not-synced"],
+  ["cronjob-controller", "missed-time-overlooked"],
+  ["daemonset-controller", "taint-not-synced"]
+])("the cases of the %s show the cause of %s", (component, defect) => {
+  const cases = casesOf(component).filter(({ ends = [] }) => ends.some(({ knownDefect }) => knownDefect === defect))
+  expect(cases).not.toEqual([])
+  for (const one of cases) expect(playTogether([one], 1, { properties: outcomeProperties }).violations).toEqual([])
+})
