@@ -96,7 +96,8 @@ const effectText = (period: FaultPeriod, { commits }: Concerned, past: Past): st
     }
     case "watch.hold": {
       const caches = fault.resource === undefined ? "The caches" : `The cache of ${fault.resource}`
-      return `${caches} in ${fault.process} got no update ${during}.${missedText(fault.process, period, commits, past)}`
+      const held = commits.filter(({ event }) => [undefined, Reflect.get(event, "resource")].includes(fault.resource))
+      return `${caches} in ${fault.process} got no update ${during}.${missedText(fault.process, period, held, past)}`
     }
     case "request.fail": {
       const requests = `The requests of ${fault.process} to ${fault.verb ?? "use"} ${fault.resource ?? "any resource"}`
