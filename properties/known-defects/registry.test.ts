@@ -23,6 +23,8 @@ it("no property imports a known defect", () => {
   const exclude = [
     "**/*.test.ts",
     "properties/{cases,harness}/**",
+    // The claims of the test cases name their defects, and this file requires the cause of each.
+    "properties/outcome.ts",
     "properties/known-defects/**",
     "properties/known-defects.ts"
   ]

@@ -105,7 +105,8 @@ it.each([
 it.each([
   ["networkpolicies", { spec: { egress: [{ ports: [{ port: 53 }] }] } },
     { spec: { policyTypes: ["Ingress", "Egress"], egress: [{ ports: [{ protocol: "TCP" }] }] } }],
-  ["endpoints", { subsets: [{ ports: [{ port: 53 }] }] }, { subsets: [{ ports: [{ protocol: "TCP" }] }] }],
+  ["endpoints", { subsets: [{ addresses: [{ ip: "10.0.0.1" }], ports: [{ port: 53 }] }] },
+    { subsets: [{ ports: [{ protocol: "TCP" }] }] }],
   ["rolebindings", binding, { roleRef: { apiGroup: "rbac.authorization.k8s.io" } }],
   ["mutatingwebhookconfigurations", { metadata: { name: "one" }, webhooks: [webhook] },
     { webhooks: [{ failurePolicy: "Fail", clientConfig: { service: { port: 443 } } }] }],

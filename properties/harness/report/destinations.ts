@@ -49,7 +49,7 @@ export const isOwnReport = (file: string, format: keyof typeof marks): boolean =
   }
 }
 
-/** Gives a file that may have the user's text another name, such as report.kept.md. */
+/** Gives a file that may have the user's text another name: NAME.kept.EXT. */
 const moveAside = (file: string): void => {
   const ending = extname(file)
   const stem = `${file.slice(0, file.length - ending.length)}.kept`
