@@ -1,65 +1,56 @@
-/** How soon `check` refutes the false beliefs of examples/beliefs, beside another release. It needs Linux. */
-import { spawn } from "node:child_process"
+/** The CPU time of whole commands that check the beliefs of examples/beliefs, beside release 0.11.0. It needs Linux. */
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
-import { createInterface } from "node:readline"
 import type { Measured } from "#harness/dev/bench/measured.ts"
+import { largeBudget_s, measureProcess, type Usage } from "#harness/dev/bench/process.ts"
 import { packageFile } from "#harness/package-files.ts"
 import { withTemporaryDirectory } from "#harness/processes/temporary-directory.ts"
 
-const beliefs = 8
-const seeds = [1, 2]
-const minutes = 2
-/** The flags with which release 0.8.0 refutes the most. */
-const baseFlags = ["--only", "belief.*", "--no-examples", "--minutes", String(minutes)]
-const ticks_per_s = 100
+const ours = packageFile(".")
+const aboutPods = ["--only", "documented.ready-needs-containers"]
+const storedOnly = ["--runs", "0"]
 
-const cpuOf_s = (pid: number): number => {
-  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ")[1]!.split(" ")
-  return (Number(fields[11]) + Number(fields[12])) / ticks_per_s
-}
-
-/** The CPU time of the process when it announced each violation. */
-const refutations_s = (checkout: string, seed: number, flags: ReadonlyArray<string>): Promise<ReadonlyArray<number>> =>
+/** Throws if the command has another verdict. */
+const usageOf = (checkout: string, file: string, flags: ReadonlyArray<string>, verdict: string): Promise<Usage> =>
   withTemporaryDirectory("beliefs", async (directory) => {
-    const module = join(checkout, "examples/beliefs/false.ts")
-    const common = ["--properties", module, "--seed", String(seed), "--jobs", "1", "--shrink-seconds", "0"]
-    const words = [join(checkout, "properties/plimsoll.js"), "check", ...common, "--out", directory(), ...flags]
-    const child = spawn(process.execPath, words, { stdio: ["ignore", "ignore", "pipe"] })
-    const times_s: Array<number> = []
-    for await (const line of createInterface(child.stderr)) {
-      if (/ violated belief\./.test(line)) times_s.push(cpuOf_s(child.pid!))
-      if (times_s.length === beliefs) child.kill("SIGKILL")
-    }
-    return times_s
+    const module = join(checkout, "examples/beliefs", file)
+    const common = ["--properties", module, "--seed", "1", "--jobs", "1", "--out", directory()]
+    const usage = measureProcess(
+      [join(checkout, "properties/plimsoll.js"), "check", ...common, ...flags],
+      largeBudget_s
+    )
+    const last = usage.stdout.trimEnd().split("\n").at(-1)!
+    if (!last.startsWith(`${verdict}:`)) throw new Error(`${module} ${flags.join(" ")}: expected ${verdict}: ${last}`)
+    return usage
   })
 
-/** A belief that was not refuted counts as the time limit. */
-const median_s = (times_s: ReadonlyArray<number>): number => {
-  const missed = Array.from({ length: beliefs * seeds.length - times_s.length }, () => 60 * minutes)
-  const sorted = [...times_s, ...missed].toSorted((a, b) => a - b)
-  return (sorted[sorted.length / 2 - 1]! + sorted[sorted.length / 2]!) / 2
+const medianRefutation_s = async (checkout: string): Promise<number> => {
+  const ids = new Set(readFileSync(join(checkout, "examples/beliefs/false.ts"), "utf8").match(/(?<=id: ")[^"]+/g))
+  const times_s: Array<number> = []
+  for (const id of ids) times_s.push((await usageOf(checkout, "false.ts", ["--only", id], "violated")).cpu_s)
+  times_s.sort((a, b) => a - b)
+  return (times_s[Math.floor((ids.size - 1) / 2)]! + times_s[Math.floor(ids.size / 2)]!) / 2
 }
 
-/** `base` is a built checkout. */
+const compared = (name: string, time_s: number, base_s: number, most: number): ReadonlyArray<Measured> => [
+  { name, value: time_s, unit: "s" },
+  { name: `${name} / the base`, value: time_s / base_s, unit: "ratio", most: 1, goal: { most } }
+]
+
+/** `base` is a built checkout. Every time of a true property is compared with the base's default command for one. */
 export const beliefsBench = async (base: string): Promise<ReadonlyArray<Measured>> => {
-  const ours: Array<number> = []
-  const theirs: Array<number> = []
-  for (const seed of seeds) {
-    ours.push(...(await refutations_s(packageFile("."), seed, [])))
-    theirs.push(...(await refutations_s(base, seed, baseFlags)))
-  }
-  const all = beliefs * seeds.length
+  const held = (checkout: string, flags: ReadonlyArray<string>): Promise<Usage> =>
+    usageOf(checkout, "documented.ts", flags, "held")
+  const [refuted_s, baseRefuted_s] = [await medianRefutation_s(ours), await medianRefutation_s(base)]
+  const one = await held(ours, [...aboutPods, ...storedOnly])
+  const ten = await held(ours, storedOnly)
+  const whole = await held(ours, aboutPods)
+  const baseHeld_s = (await held(base, aboutPods)).cpu_s
   return [
-    { name: "beliefs refuted", value: ours.length, unit: `of ${all}`, least: all },
-    { name: "beliefs refuted by the base", value: theirs.length, unit: `of ${all}` },
-    { name: "median CPU time to a counterexample", value: median_s(ours), unit: "s" },
-    { name: "the same of the base", value: median_s(theirs), unit: "s" },
-    {
-      name: "median time / that of the base",
-      value: median_s(ours) / median_s(theirs),
-      unit: "ratio",
-      goal: { most: 0.2 }
-    }
+    ...compared("a false belief, median", refuted_s, baseRefuted_s, 5 / 22),
+    ...compared("a true property with --runs 0", one.cpu_s, baseHeld_s, 15 / 300),
+    { name: "its memory", value: one.memory_GB, unit: "GB", goal: { most: 0.5 } },
+    ...compared("ten true properties with --runs 0", ten.cpu_s, baseHeld_s, 40 / 300),
+    ...compared("a true property with default flags", whole.cpu_s, baseHeld_s, 120 / 300)
   ]
 }
