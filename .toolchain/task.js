@@ -16,6 +16,7 @@ const tasks = {
     "known-defects": [[`${harness}/dev/docs/known-defects.ts`]],
     "simulator-version": [[`${harness}/dev/simulator-version/raise.ts`]],
     rates: [["properties/main.ts", "rates"]],
+    "stored-runs": [[largeHeap, `${harness}/dev/stored-runs/generate.ts`]],
     corpus: [[quiet, `${harness}/dev/strength/distill.ts`]]
   },
   measure: {

@@ -77,7 +77,8 @@ export interface Part {
 }
 
 /** The history without the methods that feed it. */
-export type ReadHistory = Omit<History, "asOf" | "calm" | "forget" | "lists" | "onEvent" | "settle" | "without">
+export type ReadHistory =
+  Omit<History, "asOf" | "calm" | "forget" | "lists" | "onEvent" | "settle" | "usersReads" | "without">
 
 export class History {
   /** The event that the monitors are checking. `asOf` moves it, and every part answers as of it. */
@@ -141,6 +142,9 @@ export class History {
 
   /** The resources of which Kubernetes' components write objects that the components of this run do not. */
   unwritten: ReadonlySet<string> = new Set()
+
+  /** What users' callbacks have read beside their declared resources: other resources, and fields of the history. */
+  readonly usersReads = new Set<string>()
 
   /** When the recording ended, once it has; undefined during a simulated run. See history/deadlines.ts. */
   end_ms: number | undefined = undefined

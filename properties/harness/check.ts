@@ -29,7 +29,7 @@ import { checksOf } from "#harness/search/worker.ts"
 export interface CheckOptions extends ReportOptions {
   /** Inputs to run instead of generated ones, such as a recorded workload. */
   readonly inputs?: Iterable<RunInput> | undefined
-  /** The time limit for shrinking, shared by all failures. */
+  /** The work of shrinking, as the time that it usually takes. It is shared by all failures. */
   readonly shrinkSeconds: number
   /** The checks for rerunning a failure; default: the selected properties and charts. */
   readonly rerun?: Options
@@ -37,7 +37,7 @@ export interface CheckOptions extends ReportOptions {
 
 /** Generates, runs and checks. A single job runs in this process, and several in child processes. */
 const playRuns = async (plan: Plan, options: CheckOptions, context: WorkersContext): Promise<Campaign> => {
-  const { choice = {}, inputs, recorded } = options
+  const { choice = {}, inputs } = options
   const { jobs } = plan
   const { onWorkerLost: onLost, signal } = context
   const progress = new CampaignProgress(plan, context)
@@ -47,14 +47,14 @@ const playRuns = async (plan: Plan, options: CheckOptions, context: WorkersConte
   const playHere = new Player({ ...checks, onProgress: progress.show }).play
   await withWorkers({ name: "campaign", setup: plan, jobs, onLost, playHere }, async (play) => {
     const limits = { jobs, signal, limit_ms: timeLeft_ms(plan, context), endsAt: endsSearch(plan) }
-    const session = new Session({ ...limits, play, results, refuted: recorded?.refuted, onRun: progress.onRun })
-    await searchSelected(plan, checks.sought, session)
-    await playCampaign(plan, checks.checks, session, inputs)
+    const session = new Session({ ...limits, play, playHere, results, onRun: progress.onRun })
+    await searchSelected(plan, checks.sought, session, context)
+    await playCampaign(plan, checks, session, inputs)
   })
   return results.end(signal.aborted)
 }
 
-/** Shrinks one failure of each violated property. Each gets an equal share of what is left of the time. */
+/** Shrinks one failure of each violated property. Each gets an equal share of the work. */
 const shrinkFailures = async (
   campaign: Campaign,
   options: CheckOptions,
@@ -66,10 +66,9 @@ const shrinkFailures = async (
   const { counterexampleOf } = await import("#harness/counterexample.ts")
   // Reruns must not count as coverage, so they get checks of their own.
   const checks = options.rerun ?? checksFor(campaign, options.choice).options
-  const end_ms = performance.now() + options.shrinkSeconds * 1000
+  const share_ms = (options.shrinkSeconds * 1000) / failures.length
   const counterexamples: Array<Counterexample> = []
-  for (const [index, failed] of failures.entries()) {
-    const share_ms = Math.max(0, end_ms - performance.now()) / (failures.length - index)
+  for (const failed of failures) {
     const input = runInputOf(failed.input ?? null, `the result of ${nameOf(failed)}`)
     counterexamples.push(await counterexampleOf({ ...failed, input }, campaign, checks, share_ms, context))
   }

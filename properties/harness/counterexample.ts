@@ -24,6 +24,7 @@ import { writeText } from "#harness/report/outcome.ts"
 import { writtenIfPossible } from "#harness/report/output-directory.ts"
 import { type Broken, type Options, slicedRun } from "#harness/run.ts"
 import { narrowed } from "#harness/shrink/counterexample.ts"
+import { Work } from "#harness/shrink/work.ts"
 import { liftedScenario } from "#harness/counterexample/lift.ts"
 import { ownFailureIn } from "#harness/counterexample/own-failure.ts"
 import { ScenarioShrinker } from "#harness/counterexample/shrink.ts"
@@ -41,7 +42,8 @@ import { withTimeLimit } from "#harness/processes/signals.ts"
 /** The rest of the time is for shrinking the scenario that is made of a generated run. */
 const generatedRunShare = 0.4 // ASSUMED
 
-/** The time for a scenario that is only saved beside a trace. */
+/** The work for a scenario that is only saved beside a trace. */
+const besideTraceShare = 0.2 // ASSUMED
 const besideTrace_max_ms = 10_000 // ASSUMED
 
 const linesOf = async (input: RunInput, options: Options, signal: AbortSignal): Promise<ReadonlyArray<Line>> => {
@@ -50,14 +52,18 @@ const linesOf = async (input: RunInput, options: Options, signal: AbortSignal): 
   return lines
 }
 
-/** `budget_ms` is the time for shrinking. */
-const shrinkerFor = (broken: Broken, options: Options, budget_ms: number, context: ModeContext): ScenarioShrinker => {
+const shrinkerFor = (
+  broken: Broken,
+  options: Options,
+  budget_ms: number,
+  context: ModeContext,
+  end = context.signal
+): ScenarioShrinker => {
   const { progress, signal } = context
-  const began_ms = performance.now()
-  const onProgress = (): void =>
-    progress.update((performance.now() - began_ms) / budget_ms, `shrinking the counterexample to ${broken.id}`)
-  const limits = { signal, limited: withTimeLimit(signal, budget_ms), onProgress }
-  return new ScenarioShrinker(broken, { ...narrowed(options, broken), patient: false, isGenerated: true }, limits)
+  const work = new Work(budget_ms, end)
+  const onProgress = (): void => progress.update(work.share, `shrinking the counterexample to ${broken.id}`)
+  const checks = { ...narrowed(options, broken), patient: false, isGenerated: true, listen: work.listen }
+  return new ScenarioShrinker(broken, checks, { signal, limited: work.signal, onProgress })
 }
 
 /** If no scenario shows the violation, the result is the generated run. */
@@ -84,7 +90,8 @@ const shrinkOnKubernetes: Shrink = async ({ broken, input, scenario }, options, 
     if (error instanceof BadInput) return undefined
     throw error
   })
-  const shrinker = shrinkerFor(broken, options, budget_ms, context)
+  // The real components take much longer for an event, so the clock bounds this.
+  const shrinker = shrinkerFor(broken, options, budget_ms, context, withTimeLimit(context.signal, budget_ms))
   const shrunk = kubernetes && (await shrinker.shrinkOn(kubernetes, scenario as ScenarioData))
   return { ...unshrunk, ...shrunk }
 }
@@ -92,13 +99,14 @@ const shrinkOnKubernetes: Shrink = async ({ broken, input, scenario }, options, 
 /** For a run of a user's manifests, which `merge` has found in a shard's results. */
 const shrinkScript: Shrink = async ({ broken, input }, options, budget_ms, { signal }) => {
   const script = input.script!
-  const checks = { ...narrowed(options, broken), patient: false, isGenerated: true }
+  const work = new Work(budget_ms, signal)
+  const checks = { ...narrowed(options, broken), patient: false, isGenerated: true, listen: work.listen }
   const failureOf = async ({ steps }: Pick<Script, "steps">, stop: AbortSignal): Promise<RunInput | undefined> => {
     const candidate = { ...input, script: { ...script, steps } }
     const result = await runYielding(slicedRun(candidate, checks, stop))
     return result.broken?.id === broken.id ? candidate : undefined
   }
-  const limits = { jobs: 1, signal: withTimeLimit(signal, budget_ms) }
+  const limits = { jobs: 1, signal: work.signal }
   const given = { scenario: { steps: script.steps }, failure: input }
   const { failure, isMinimal } = await shrinkSteps(given, input.topology, { ...limits, failureOf })
   return { input: failure, isMinimal, repeats: true }
@@ -154,10 +162,9 @@ type CounterexampleOf = (
 
 /** The smallest run is the trace. If a scenario with its requests and faults fails too, that is saved beside it. */
 const ofGeneratedRun: CounterexampleOf = async (failed, campaign, options, budget_ms, context) => {
-  const end_ms = performance.now() + budget_ms
   const found = await savedCounterexampleOf(failed, campaign, options, budget_ms, context)
   const { broken, input, lines, note, paths } = found
-  const left_ms = Math.min(besideTrace_max_ms, end_ms - performance.now())
+  const left_ms = Math.min(besideTrace_max_ms, besideTraceShare * budget_ms)
   if (note !== undefined || broken.kind === "crash" || left_ms <= 0) return found
   const shrinker = shrinkerFor(broken, options, left_ms, context)
   const isUsersOwn = options.properties.some((property) => property.id === broken.id && !isBuiltIn(property))

@@ -279,6 +279,13 @@ export class Run {
     return this.#isOver()
   }
 
+  /** The id of a checked `eventually` property that is false now. */
+  get unmetEndState(): string | undefined {
+    const { properties, waitsFor = [] } = this.#options
+    const ignored = [...waitsFor, ...properties.filter(({ kind }) => kind !== "eventually")]
+    return this.#checker.monitors.firstUnmet(this.#now_ms, new Set(ignored.map(({ id }) => id)))
+  }
+
   /** The cases of the replaced component's properties. */
   get replacedCases(): CaseCounts {
     return Object.assign({}, ...this.#checker.replacements.map(({ cases }) => cases))

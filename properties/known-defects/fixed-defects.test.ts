@@ -1,7 +1,7 @@
 /** A defect that 1.37 has fixed is exempt in 1.36 and a violation in 1.37, where the simulator does not have it. */
 import { expect, it } from "vitest"
 import { properties } from "#properties/kubernetes/all.ts"
-import { inputOfFile } from "#harness/search/known-defects/defect-input.ts"
+import { inputOfFile } from "#harness/dev/defect-input.ts"
 import { scriptChecks } from "#harness/options/script-checks.ts"
 import { Run } from "#harness/run.ts"
 import { knownDefects } from "#properties/known-defects.ts"

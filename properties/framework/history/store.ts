@@ -93,14 +93,25 @@ export class Store {
   }
 }
 
-/** Has an entry for each kept resource. That of a custom or only stored resource is made when it is first read. */
-const ofEach = (make: (resource: KeptResource) => unknown): unknown => {
-  const entries = Object.fromEntries(keptResources.map((resource) => [resource, make(resource)]))
-  return Object.setPrototypeOf(entries, new Proxy({}, {
-    get: (plain, name) => {
-      if (typeof name !== "string" || !(isStoredResource(name) || isCustom(name))) return Reflect.get(plain, name)
-      Object.defineProperty(entries, name, { value: make(name as KeptResource), enumerable: true })
-      return entries[name]
-    }
-  }))
+const maker = Symbol("makes the entry of a resource")
+interface Entries {
+  readonly [maker]: (resource: KeptResource) => unknown
 }
+
+const kept: ReadonlySet<string> = new Set(keptResources)
+const hasEntry = (name: string | symbol): name is KeptResource =>
+  typeof name === "string" && (kept.has(name) || isStoredResource(name) || isCustom(name))
+
+const madeWhenRead = new Proxy({}, {
+  has: (plain, name) => hasEntry(name) || name in plain,
+  get: (plain, name, entries: Entries) => {
+    if (!hasEntry(name)) return Reflect.get(plain, name)
+    const value = entries[maker](name)
+    Object.defineProperty(entries, name, { value, enumerable: true })
+    return value
+  }
+})
+
+/** Has an entry for each resource, which is made when it is first read. Most runs have few of the resources. */
+const ofEach = (make: (resource: KeptResource) => unknown): unknown =>
+  Object.create(madeWhenRead, { [maker]: { value: make } })

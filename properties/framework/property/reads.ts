@@ -48,7 +48,8 @@ const spying = <Target extends object>(
   valueOf: (name: string, value: unknown) => unknown = (_, value) => value
 ): Target =>
   // A proxy may not replace the read-only fields that its own target has.
-  new Proxy(Object.create(target) as Target, {
+  new Proxy({} as Target, {
+    has: (_, name) => name in target,
     get: (_, name) => {
       const value: unknown = Reflect.get(target, name)
       if (typeof name === "symbol") return value
@@ -83,7 +84,10 @@ export class Reads {
     )
     this.#spiedHistory = spying(
       history,
-      () => this.topics.add(anyEvent),
+      (method) => {
+        this.topics.add(anyEvent)
+        history.usersReads.add(method)
+      },
       (name, value) => this.#ofHistory(name, value)
     )
   }
@@ -102,7 +106,7 @@ export class Reads {
     get: (context, name) => {
       if (name === "now") return this.#store
       if (name === "history") return this.#spiedHistory
-      if (name === "at_ms") this.topics.add(time)
+      if (name === "at_ms") this.#readTime()
       if (aboutEvent.has(name)) this.isAboutEvent = true
       const value: unknown = Reflect.get(context, name)
       if (name !== "last") return value
@@ -113,10 +117,16 @@ export class Reads {
     }
   }
 
+  #readTime(): void {
+    this.topics.add(time)
+    this.#history.usersReads.add("at_ms")
+  }
+
   #ofHistory(name: string, value: unknown): unknown {
     if (name === "now") return this.#store
-    if (name === "at_ms") this.topics.add(time)
+    if (name === "at_ms") this.#readTime()
     if (typeof value !== "object") return value
+    this.#history.usersReads.add(name)
     const part = subscribedParts.find((one) => one === (name === "faultFree" ? "faults" : name))
     for (const topic of part === undefined ? [anyEvent] : this.#history[part].hears) this.topics.add(topic)
     return value
@@ -133,6 +143,7 @@ export class Reads {
 
   #noteUndeclared(resource: string): void {
     this.undeclared.add(resource)
+    this.#history.usersReads.add(resource)
     const { at_ms, coverage, unwritten } = this.#history
     if (!coverage.includes(resource, at_ms)) throw new UnknownRead(`it reads ${resource}, which the input lacks`)
     if (!unwritten.has(resource)) return

@@ -15,8 +15,10 @@ import { UnwrittenRead, UnwrittenReads } from "#harness/checks/unwritten-reads.t
 /** Release 0.9.0 stored the zeros that the controllers of these kinds report, and its properties rely on them. */
 const kindsWithZeros: ReadonlySet<string> = new Set(["DaemonSet", "ReplicaSet", "ReplicationController", "StatefulSet"])
 
-const hasReportedCounts = (object: ApiObject): boolean =>
+export const withReportedCounts = (object: ApiObject): ApiObject =>
   kindsWithZeros.has(object.kind) && "observedGeneration" in Object(Reflect.get(object, "status"))
+    ? withZeroCounts(object)
+    : object
 
 const copiedText =
   "it copies a part of an object that lacks a field which Kubernetes writes and Plimsoll does not; " +
@@ -67,8 +69,7 @@ export class UserView {
   }
 
   #ofObject(committed: ApiObject): ApiObject {
-    const watched = this.#reads.withWatchedContents(committed)
-    const object = hasReportedCounts(watched) ? withZeroCounts(watched) : watched
+    const object = withReportedCounts(this.#reads.withWatchedContents(committed))
     return this.#isOwnRun ? this.#reads.watched(object) : object
   }
 }

@@ -31,6 +31,8 @@ export interface Counterexample extends Omit<Failed, "input"> {
   readonly before: Size
   readonly after: Size
   readonly isMinimal: boolean
+  /** True if a signal has ended the shrinking. */
+  readonly isStopped?: boolean
   /** Undefined if the file could not be written. */
   readonly trace: string | undefined
   readonly page?: string | undefined
@@ -77,7 +79,8 @@ export const campaignFinding = (found: Counterexample, isVerbose = false): Findi
   const names = namesIn(lines)
   const shrunk = (part: keyof Size): string => `${part} ${before[part]} → ${after[part]}`
   const others = count === 1 ? "" : `, and ${plural(count - 1, "more run")}`
-  const caveat = isMinimal ? "" : " (--shrink-seconds ran out, so it may not be minimal)"
+  const end = found.isStopped === true ? "a signal stopped the shrinking" : "--shrink-seconds ran out"
+  const caveat = isMinimal ? "" : ` (${end}, so it may not be minimal)`
   const sizes = `${shrunk("operations")}, ${shrunk("faults")}, task-order ${shrunk("choices")}`
   const isScenario = found.scenario !== undefined
   return {

@@ -7,13 +7,13 @@ import { type Counterexample, sizeOf } from "#harness/counterexample/finding.ts"
 import type { Campaign } from "#harness/search/results.ts"
 import { aboutChecks, traceOf } from "#harness/options/checks.ts"
 import type { ModeContext } from "#harness/options/mode.ts"
-import { withTimeLimit } from "#harness/processes/signals.ts"
 import { runYielding, unlessAborted } from "#harness/processes/slices.ts"
 import { writeText } from "#harness/report/outcome.ts"
 import { type FilePaths, writtenIfPossible } from "#harness/report/output-directory.ts"
 import { writePageBeside } from "#harness/report/write-pages.ts"
 import { type Broken, type Options, slicedRun } from "#harness/run.ts"
 import { narrowed, pinned, type ShrinkBudget, slicedReduce } from "#harness/shrink/counterexample.ts"
+import { Work } from "#harness/shrink/work.ts"
 import { make as makeRecorder, type Recorder } from "#traces/recorder.ts"
 
 interface Recording {
@@ -57,13 +57,11 @@ const record = async (input: RunInput, options: Options, signal: AbortSignal): P
 export const shrinkInput: Shrink = async ({ broken, input }, options, budget_ms, { progress, signal }) => {
   if (broken.thrownBy !== undefined) return { input: pinned(input, broken), isMinimal: true, repeats: true }
   if (broken.kind === "crash") return { input, isMinimal: true, repeats: true }
-  const began_ms = performance.now()
+  const work = new Work(budget_ms, signal)
   const onProgress: ShrinkBudget["progress"] = ({ faults, operations }) =>
-    progress.update(
-      (performance.now() - began_ms) / budget_ms,
-      `shrinking: ${plural(operations, "operation")} and ${plural(faults, "fault")} left`
-    )
-  return runYielding(slicedReduce(input, broken, options, { budget_ms, signal, progress: onProgress }))
+    progress.update(work.share, `shrinking: ${plural(operations, "operation")} and ${plural(faults, "fault")} left`)
+  const budget = { budget_ms: Infinity, signal: work.signal, progress: onProgress }
+  return runYielding(slicedReduce(input, broken, { ...options, listen: work.listen }, budget))
 }
 
 const whyNotRepeated = ({ broken }: Recording, { isOfOtherSimulator }: Campaign): string => {
@@ -82,7 +80,6 @@ export const savedCounterexampleOf = async (
   shrink: Shrink = shrinkInput
 ): Promise<SavedCounterexample> => {
   const { bug, summary } = campaign
-  const end = withTimeLimit(context.signal, budget_ms)
   const paths = context.out.pathsFor(failed.broken.id)
   const file = paths.trace
   const before = sizeOf(failed.input)
@@ -104,8 +101,9 @@ export const savedCounterexampleOf = async (
   write(unshrunk, failed.broken)
   const { input, isMinimal, repeats, scenario } = await shrink(failed, options, shrinkingShare * budget_ms, context)
   // A scenario is short, and its steps are told from its events.
-  const recordingEnd = scenario === undefined ? end : context.signal
-  const recording = await record(input, repeats ? narrowed(options, failed.broken) : options, recordingEnd)
+  const work = new Work(scenario === undefined ? budget_ms : Infinity, context.signal)
+  const checks = repeats ? narrowed(options, failed.broken) : options
+  const recording = await record(input, { ...checks, listen: work.listen }, work.signal)
   const common = {
     ...failed,
     input,
@@ -114,7 +112,8 @@ export const savedCounterexampleOf = async (
     seed: summary.seed,
     before,
     after: sizeOf(input),
-    properties: campaign.selected?.properties
+    properties: campaign.selected?.properties,
+    isStopped: context.signal.aborted
   }
   if (recording === undefined) {
     const trace = write(repeats ? input : unshrunk, failed.broken)

@@ -2,7 +2,7 @@
 import { Struct } from "effect"
 import type { Line } from "#model/events.ts"
 import { keyOf } from "#harness/checks/violation.ts"
-import { isWait, simplerForms, withJoinedWaits, withoutConditions } from "#harness/counterexample/smaller.ts"
+import { bulkForms, isWait, simplerForms, withJoinedWaits, withoutConditions } from "#harness/counterexample/smaller.ts"
 import { type Failing, smallest } from "#harness/counterexample/smallest.ts"
 import { stepsIn } from "#harness/explain/steps.ts"
 import type { Kubernetes } from "#harness/external/on-kubernetes/commands.ts"
@@ -11,14 +11,18 @@ import { runYielding, type Sliced, unlessAborted } from "#harness/processes/slic
 import { type Broken, type Options, Run, slicedRun } from "#harness/run.ts"
 import { fastest, inputOfScenario } from "#harness/search/guided/scenario-input.ts"
 import { realRunOf } from "#harness/search/on-kubernetes/real-run.ts"
+import { Interests } from "#harness/search/recipes/interests.ts"
 import type { ScenarioData } from "#harness/search/recipes/recipe.ts"
 
 /** ASSUMED: a violation that needs a race recurs with one of these. */
 const seeds_max = 16
-/** These are tried even if the time is up, because the seed decides which node a pod gets. */
+/** These are tried even if the work is done, because the seed decides which node a pod gets. */
 const seeds_min = 4
 /** ASSUMED: a candidate with more events creates pods without end. */
 const events_max = 100_000
+/** ASSUMED: a smaller scenario is violated at most this much later. */
+const lateFactor = 1.25
+const late_ms = 45_000
 
 export interface ShrunkScenario {
   /** Absent if the violation needs a race that `plimsoll run`, with its whole control plane, did not have. */
@@ -51,7 +55,7 @@ export type PlayElsewhere = (
 export interface ShrinkerLimits {
   /** The user's signal. */
   readonly signal: AbortSignal
-  /** It also aborts when the time for shrinking is over. */
+  /** It also aborts when the work of shrinking is done. */
   readonly limited: AbortSignal
   readonly onProgress: () => void
 }
@@ -60,6 +64,8 @@ export class ScenarioShrinker {
   readonly #key: string
   readonly #options: Options
   readonly #limits: ShrinkerLimits
+  /** A candidate without a violation by this time counts as held. */
+  #last_ms = Infinity
 
   /** `options` check only the violated property, as the saved scenario does. */
   constructor(broken: Broken, options: Options, limits: ShrinkerLimits) {
@@ -116,9 +122,15 @@ export class ScenarioShrinker {
   async #smallest(found: Found, target: Target): Promise<Required<ShrunkScenario>> {
     // The last step stays, because the run must go on until the violation.
     const begun = { ...found.scenario, steps: found.scenario.steps.slice(0, found.failure.lastStep + 1) }
+    const interests = this.#options.properties.map((property) => new Interests(property))
+    // A removed number is a count of pods, which most violations depend on.
+    const isNeeded = (removed: string): boolean =>
+      /^\d+$|replicas/.test(removed) || interests.some((own) => own.ofValue(removed) > 0)
+    this.#last_ms = lateFactor * found.failure.broken.at_ms + late_ms
     const { failure, isMinimal, scenario } = await smallest(found, {
       failureOf: (candidate, signal) => this.#play(candidate, target, signal),
       forms: simplerForms,
+      bulk: { forms: bulkForms, isNeeded },
       guesses: [begun],
       // A violation that needs a wait would otherwise be lost with the action before it.
       stays: isWait,
@@ -126,6 +138,7 @@ export class ScenarioShrinker {
       jobs: 1,
       signal: this.#limits.limited
     })
+    this.#last_ms = Infinity
     return { ...failure, scenario, isMinimal }
   }
 
@@ -162,12 +175,13 @@ export class ScenarioShrinker {
     const listen = (line: Line): void => {
       const { entity, event } = line
       events++
+      this.#options.listen?.(line)
       if (event.type === "step.began") steps.push(line)
       isUnsettled ||= event.type === "step.ended" && entity === "0" && event.outcome === "unsettled"
       isUnsettled ||= event.type === "step.ended" && event.outcome === "failed" && isCondition(entity)
     }
     using run = new Run(input, { ...this.#options, listen })
-    while (events < events_max && !isUnsettled && run.step()) yield
+    while (events < events_max && !isUnsettled && run.world.now_ms < this.#last_ms && run.step()) yield
     return this.#violated(input, steps, run.result().broken)
   }
 }

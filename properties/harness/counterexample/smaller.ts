@@ -9,7 +9,7 @@ import { fieldOf } from "#harness/objects/demand.ts"
 import type { Fields } from "#harness/search/recipes/feature.ts"
 import { type ScenarioData, targetOf } from "#harness/search/recipes/recipe.ts"
 
-export type Forms = (scenario: ScenarioData) => ReadonlyArray<ScenarioData>
+export type Forms = (scenario: ScenarioData) => Iterable<ScenarioData>
 
 export const appliedBy = (step: Fields | undefined): ReadonlyArray<Fields> => [step?.["apply"]].flat().filter(isRecord)
 
@@ -61,15 +61,16 @@ const withShorterWait: Forms = (scenario) =>
     return shorter.map((wait_s) => withStep(scenario, index, { advance: `${wait_s}s` }))
   })
 
+type Objects = ReadonlyArray<Fields>
+
 /** The scenario with each form of the objects of one `apply` step, or of its manifests. */
-const withObjects =
-  (forms: (objects: ReadonlyArray<Fields>) => ReadonlyArray<ReadonlyArray<Fields>>): Forms =>
-  (scenario) => [
-    ...forms(scenario.manifests ?? []).map((manifests) => ({ ...scenario, manifests })),
-    ...scenario.steps.flatMap((step, index) =>
-      forms(appliedBy(step)).map((objects) => withStep(scenario, index, { apply: objects }))
-    )
-  ]
+const withObjects = (forms: (objects: Objects) => Iterable<Objects>): Forms =>
+  function* (scenario) {
+    for (const manifests of forms(scenario.manifests ?? [])) yield { ...scenario, manifests }
+    for (const [index, step] of scenario.steps.entries()) {
+      for (const objects of forms(appliedBy(step))) yield withStep(scenario, index, { apply: objects })
+    }
+  }
 
 const withoutObject = withObjects((objects) =>
   objects.length < 2 ? [] : objects.map((_, index) => objects.toSpliced(index, 1))
@@ -91,7 +92,7 @@ const withLowerCount = (value: unknown): ReadonlyArray<unknown> => {
 }
 
 const withSmallerObject = withObjects((objects) =>
-  objects.flatMap((object, index) => {
+  objects.values().flatMap((object, index) => {
     const { apiVersion, kind, metadata, ...fields } = object
     const { name, ...otherMetadata } = metadata as Fields
     const forms = [
@@ -103,11 +104,39 @@ const withSmallerObject = withObjects((objects) =>
         ...(smaller as Fields)
       }))
     ]
-    return forms.filter((form) => isValidChange(object, form)).map((form) => objects.with(index, form))
+    return forms
+      .values()
+      .filter((form) => isValidChange(object, form))
+      .map((form) => objects.with(index, form))
   })
 )
 
+/** True for a late watch or a failing write. A search may have had it for the whole run. */
+const isOfRequests = (step: Fields): boolean =>
+  ["watch.hold", "request.fail"].includes(String(fieldOf(step, "inject.type")))
+
+const shortFaults_s = [5, 15, 40, 120, 330]
+
+/** Such a fault begins one step later, or ends sooner. */
+const withShorterFault: Forms = (scenario) =>
+  scenario.steps.flatMap((step, index) => {
+    if (!isOfRequests(step)) return []
+    const { steps } = scenario
+    const fault = step["inject"] as Fields
+    const lasted_ms = typeof fault["for"] === "string" ? duration_ms(fault["for"]) : Infinity
+    const [next, afterNext] = steps.slice(index + 1)
+    const mayWait = afterNext !== undefined && !isOfRequests(next!)
+    return [
+      ...(mayWait ? [withJoinedWaits({ ...scenario, steps: steps.toSpliced(index, 2, next!, step) })] : []),
+      ...shortFaults_s
+        .filter((for_s) => 1_000 * for_s < lasted_ms)
+        .map((for_s) => withStep(scenario, index, { inject: { ...fault, for: `${for_s}s` } }))
+    ]
+  })
+
 const optionalFields = ["force", "onNode", "cascade", "keepCordoned", "timeout", "for", "resource"]
+/** Without one of these, a late watch or a failing write would be a larger fault. */
+const limitsOfFault = ["for", "resource"]
 
 const withSimplerStep: Forms = (scenario) =>
   scenario.steps.flatMap((step, index) => {
@@ -115,7 +144,9 @@ const withSimplerStep: Forms = (scenario) =>
     if (name === "apply" || !isRecord(body)) return []
     const { patch } = body
     const forms = [
-      ...optionalFields.filter((field) => field in body).map((field) => ({ ...body, [field]: undefined })),
+      ...optionalFields
+        .filter((field) => field in body && !(limitsOfFault.includes(field) && isOfRequests(step)))
+        .map((field) => ({ ...body, [field]: undefined })),
       ...withoutOnePart(patch).map((smaller) => ({ ...body, patch: smaller })),
       ...withLowerCount(body)
     ]
@@ -137,7 +168,7 @@ const withEarlierPatch: Forms = (scenario) =>
       const position = objects.findIndex((object) => targetOf(object) === target)
       return position < 0 ? [] : [objects.with(position, mergePatch(objects[position], patch) as Fields)]
     }
-    return type === "merge" ? withObjects(patched)(withJoinedWaits(withStep(scenario, index))).slice(0, 1) : []
+    return type === "merge" ? [...withObjects(patched)(withJoinedWaits(withStep(scenario, index)))].slice(0, 1) : []
   })
 
 const withSmallerCluster: Forms = (scenario) => {
@@ -178,10 +209,14 @@ export const simplerForms: ReadonlyArray<Forms> = [
   withEarlierPatch,
   withSmallerObject,
   withSimplerStep,
+  withShorterFault,
   withManifests,
   withoutWait,
   withShorterWait
 ]
+
+/** A generated workload has many features that a violation does not need. An object goes once no field names it. */
+export const bulkForms: ReadonlyArray<Forms> = [withSmallerObject, withoutObject]
 
 /** For fast-check, which does the shrinking itself. */
 export const smallerForms: ReadonlyArray<Forms> = [withoutStep, ...simplerForms]

@@ -1,4 +1,5 @@
 /** Makes a scenario smaller for as long as it fails. The caller plays it, in the simulator or on real components. */
+import { type Bulk, type Forms, reduceInBulk } from "#harness/counterexample/bulk.ts"
 import { type Limits, playAll } from "#harness/search/loop.ts"
 import { minimized } from "#harness/shrink/delta-debugging.ts"
 
@@ -16,7 +17,8 @@ export interface Shrinking<Scenario extends WithSteps, Failure> extends Limits {
   /** Resolves to undefined unless the scenario fails in the same way. */
   readonly failureOf: (scenario: Scenario, signal: AbortSignal) => Promise<Failure | undefined>
   /** Each lists the simpler forms of one kind. They are tried when no step can be removed. */
-  readonly forms: ReadonlyArray<(scenario: Scenario) => ReadonlyArray<Scenario>>
+  readonly forms: ReadonlyArray<Forms<Scenario>>
+  readonly bulk?: Bulk<Scenario>
   /** Scenarios that probably suffice, which are tried first. */
   readonly guesses?: ReadonlyArray<Scenario>
   /** True of a step that only one of the forms may remove. */
@@ -30,7 +32,15 @@ export const smallest = async <Scenario extends WithSteps, Failure>(
   given: Failing<Scenario, Failure>,
   shrinking: Shrinking<Scenario, Failure>
 ): Promise<Failing<Scenario, Failure> & { readonly isMinimal: boolean }> => {
-  const { failureOf, forms, guesses = [], signal, stays = () => false, tidied = (scenario) => scenario } = shrinking
+  const {
+    bulk,
+    failureOf,
+    forms,
+    guesses = [],
+    signal,
+    stays = () => false,
+    tidied = (scenario) => scenario
+  } = shrinking
   const tried = new Set([JSON.stringify(given.scenario)])
   let best = given
 
@@ -67,14 +77,16 @@ export const smallest = async <Scenario extends WithSteps, Failure>(
     await minimized<number, Kept>(removable, { itemsOf: (kept) => kept, firstFailure, isOver: () => signal.aborted })
   }
 
+  const fails = async (scenario: Scenario): Promise<boolean> => (await improve([scenario])) !== undefined
   await improve(guesses)
+  if (bulk !== undefined) await reduceInBulk(bulk, () => best.scenario, fails, signal)
   for (let before: typeof best | undefined; before !== best && !signal.aborted;) {
     before = best
     await removeSteps(best.scenario)
     for (const formsOf of forms) {
       // After a success, the next form at the same position is tried, because the earlier ones have just failed.
       for (let from: number | undefined = 0; from !== undefined;) {
-        const index = await improve(formsOf(best.scenario).slice(from))
+        const index = await improve([...formsOf(best.scenario)].slice(from))
         from = index === undefined ? undefined : from + index
       }
     }

@@ -29,7 +29,7 @@ it("check() rejects a property that never applied, and invalid options", async (
   const idle = { ...small, properties: [ofNodes({ while: () => false })], only: ["mine.nodes"], out: newDirectory() }
   await expect(check(idle)).rejects.toThrow(/^Inconclusive: .*mine\.nodes/)
   await expect(check({ properties: [{ says: "a claim" }] })).rejects.toThrow("properties[0] is no property")
-  await expect(check({ runs: 0 })).rejects.toThrow("runs 0: must be at least 1")
+  await expect(check({ runs: 0 })).rejects.toThrow("give --properties")
 })
 
 it.each([

@@ -8,9 +8,13 @@ import * as fc from "fast-check"
 import { afterAll, expect, it } from "vitest"
 import { propertiesOf } from "#properties/framework/expectations.ts"
 import { replay } from "#harness/cli/commands/replay-trace.ts"
+import { playedRunOf } from "#harness/dev/stored-runs/play.ts"
+import { writeStoredRuns } from "#harness/dev/stored-runs/write.ts"
 import { traceOf } from "#harness/options/checks.ts"
 import { Run } from "#harness/run.ts"
 import { fastest, inputOfScenario } from "#harness/search/guided/scenario-input.ts"
+import { StoredRuns } from "#harness/search/stored/runs.ts"
+import { screenRun, subjectOf } from "#harness/search/stored/screening.ts"
 import * as plimsoll from "#properties/library.ts"
 import { newDirectory, printedBy } from "#properties/testing/cli.ts"
 import { deletedByUser, missesDeadline, verdictOn } from "#properties/testing/meaning-oracle.ts"
@@ -281,7 +285,17 @@ const traceFile = (input, lines) => {
   return file
 }
 
-const compared = { holds: 0, judge: 0, replay: 0, check: 0, run: 0, violated: 0, inconclusive: 0, paused: 0 }
+const compared = {
+  screening: 0,
+  holds: 0,
+  judge: 0,
+  replay: 0,
+  check: 0,
+  run: 0,
+  violated: 0,
+  inconclusive: 0,
+  paused: 0
+}
 
 const compare = (mode, found, expected, { kind }, text) => {
   // An `eventually` property has its cases in the healed phase, and the oracle does not know when that ends.
@@ -297,11 +311,39 @@ const ofJudge = ({ times, verdict }) => (verdict === "broken" ? "violated" : tim
 const withRealKubectl = (line) =>
   line.event.writer === "kubectl" ? { ...line, event: { ...line.event, writer: "external/kubectl" } } : line
 
+/** Screening must propose each run that the oracle finds violated, and no other beyond the rounding of its times. */
+const compareWithScreening = (lines, described) => {
+  const end_ms = lines.at(-1).at_ms
+  const planned = { recipe: { kind: "Pod", features: {}, happenings: [] }, covers: [] }
+  writeStoredRuns([playedRunOf(planned, lines, end_ms)], 1, join(directory, "stored"))
+  const runs = new StoredRuns(join(directory, "stored"))
+  const declared = described.filter(({ formula }) => formula.kind !== "expectation")
+  const results = screenRun(
+    runs,
+    runs.at(0),
+    declared.map(({ property }) => subjectOf(property))
+  )
+  for (const [index, { formula, text }] of declared.entries()) {
+    // The run breaks an assumption, so it is not screened.
+    if (results[index] === undefined && formula.assumesNoScaling) continue
+    const { is } = results[index].suspicion ?? {}
+    const isProposed = formula.kind === "eventually" ? is === "open" : is === "violated"
+    const verdict = verdictOn(lines, formula, end_ms)
+    const isViolated = verdict === (formula.kind === "sometimes" ? "held" : "violated")
+    const isNearly =
+      formula.kind === "leadsTo" && missesDeadline(lines, { ...formula, within_ms: formula.within_ms - 200 })
+    // Only a live run exempts the Job that a CronJob has just scheduled.
+    const mayBeExempt = formula.kind === "eventually" && lines.some(({ event }) => event.resource === "cronjobs")
+    compare("screening", isProposed, isViolated || (isProposed && (isNearly || mayBeExempt)), {}, text)
+  }
+}
+
 /** Each mode must give the verdict of the long trace. */
 const compareOnFastInput = async (input, described) => {
   const { lines, repeatsFrom_ms } = longTraceOf(input)
   const drain = lines.findIndex(({ event }) => event.type === "step.began" && event.step.type === "drain")
   expect.soft(deletedByUser(drain < 0 ? lines : lines.slice(0, drain)), "no step deletes a pod").toEqual([])
+  compareWithScreening(lines, described)
   const properties = described.map(({ property }) => property)
   const only = properties.map(({ id }) => id)
   const trace = traceFile(input, lines.map(withRealKubectl))

@@ -1,5 +1,5 @@
 /** Worker processes that each perform one task at a time for their parent. */
-import { Deferred, Effect, type Scope } from "effect"
+import { Deferred, Effect, Scope } from "effect"
 import { describeExit } from "#harness/processes/child.ts"
 import { stopSignal, whenAborted } from "#harness/processes/signals.ts"
 import { Stalled } from "#harness/processes/stall.ts"
@@ -99,24 +99,24 @@ export interface Pool<Task, Result> extends Omit<TaskWorkerOptions, "args" | "co
 }
 
 /**
- * `use` may have `jobs` tasks open at a time. A task whose worker does not reply counts as stopped at its start. A task
- * rejects with BadInput or Stalled, as it does in this process.
+ * `use` may have `jobs` tasks open at a time. The workers start at its first task. A task whose worker does not reply
+ * counts as stopped at its start. A task rejects with BadInput or Stalled, as it does in this process.
  */
 export const withWorkers = <Task, Result, Value>(
   { jobs, name, playHere, ...options }: Pool<Task, Result>,
   use: (play: Play<Task, Result>) => Promise<Value>
 ): Promise<Value> => {
   if (jobs === 1) return use(playHere)
-  const useWorkers = (delegate: Delegate<Task, Result>): Promise<Value> =>
-    use(async (task, signal) => {
+  const workers = taskWorkers<Task, Result>({ ...options, args: ["check", "--worker", name], count: jobs })
+  const useWorkers = (scope: Scope.Scope): Promise<Value> => {
+    let started: Promise<Delegate<Task, Result>> | undefined
+    return use(async (task, signal) => {
+      const delegate = await (started ??= Effect.runPromise(Scope.provide(workers, scope)))
       const result = signal.aborted ? undefined : await Effect.runPromise(delegate(task, signal))
       return result ?? playHere(task, AbortSignal.abort())
     })
-  return taskWorkers<Task, Result>({ ...options, args: ["check", "--worker", name], count: jobs }).pipe(
-    Effect.flatMap((delegate) => Effect.promise(() => useWorkers(delegate))),
-    Effect.scoped,
-    Effect.runPromise
-  )
+  }
+  return Effect.runPromise(Effect.scopedWith((scope) => Effect.promise(() => useWorkers(scope))))
 }
 
 const replyTo = async <Result>(id: number, work: Promise<Result>): Promise<Reply<Result>> => {

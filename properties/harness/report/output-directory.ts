@@ -46,6 +46,8 @@ export class OutputDirectory {
   readonly path: string
   /** True if the user has asked for the values of Secrets in traces and scenarios. */
   keepsSecretValues = false
+  /** Where the scenarios of the owner's last run are now. */
+  readonly retiredScenarios: Array<string> = []
   readonly #owner: string
   readonly #inputs: ReadonlySet<string>
   readonly #earlier: Map<string, WrittenFile>
@@ -170,5 +172,6 @@ export class OutputDirectory {
     if (!name.endsWith(scenarioExtension)) return renameSync(from, to)
     writeFileSync(to, movedScenarioText(readFileSync(from, "utf8"), "../.."), { mode: 0o600 })
     rmSync(from)
+    if (this.#earlier.get(name)?.owner === this.#owner) this.retiredScenarios.push(to)
   }
 }

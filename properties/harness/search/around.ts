@@ -2,6 +2,7 @@
 import { dirname } from "node:path"
 import { fileURLToPath } from "node:url"
 import type { Property } from "#properties/framework/property.ts"
+import { isResource } from "#properties/framework/property/declaration.ts"
 import { BadInput } from "#harness/files/bad-input.ts"
 import type { Random } from "#harness/generate/directed/random.ts"
 import type { Application } from "#harness/manifests/application/prepare.ts"
@@ -16,6 +17,7 @@ import { aimedAt, type Scene, type Scenes } from "#harness/search/incidents/scen
 import type { Plan } from "#harness/search/plan.ts"
 import type { Steps } from "#harness/search/recipes/actions.ts"
 import { withOtherAmount } from "#harness/search/recipes/amounts.ts"
+import { conditionsOn, effectOf_s, underCondition } from "#harness/search/recipes/conditions.ts"
 import type { Fields } from "#harness/search/recipes/feature.ts"
 import type { ScenarioData } from "#harness/search/recipes/recipe.ts"
 import { lastingFaults } from "#harness/search/incidents/faults.ts"
@@ -38,7 +40,18 @@ export class AroundScenarios {
     const given = this.#candidate(this.#given)
     const isFirst = !this.#isPlayed && aim.interests.required.length === 0
     this.#isPlayed = true
-    return isFirst ? given : given.vary!(aim, random)
+    return isFirst ? { ...given, isGiven: true } : given.vary!(aim, random)
+  }
+
+  /** A variation whose steps are played under the conditions on one of the property's resources. */
+  readonly underConditions = (aim: Aim, random: Random): Candidate => {
+    const { interests } = aim
+    const scenario =
+      interests.required.length > 0 || random.chance(0.5) ? this.#varied(this.#given, aim, random) : this.#given
+    const resource = random.pick(["pods", ...interests.resources.values().filter(isResource)])
+    const conditions = conditionsOn(resource, (name) => interests.allows({ does: [name] }), random)
+    const steps = [...scenario.steps, { advance: `${effectOf_s(conditions)}s` }]
+    return this.#candidate({ ...scenario, steps: conditions.reduce(underCondition, steps) })
   }
 
   /** An incident begins after the last step, or before another step that does more than wait. */

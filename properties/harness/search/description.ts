@@ -5,7 +5,8 @@ import { isChange } from "#properties/framework/history.ts"
 import { DisturbanceReader } from "#harness/checks/users/assumptions.ts"
 import { fieldOf } from "#harness/objects/demand.ts"
 import { WriteCounter } from "#harness/run/script/armed-faults.ts"
-import type { Finished, Request } from "#harness/search/trial.ts"
+import type { Request } from "#harness/search/recipes/conditions.ts"
+import type { Finished } from "#harness/search/trial.ts"
 
 export class Description {
   readonly #fromStep: number

@@ -95,7 +95,7 @@ describe("the search", () => {
   })
 
   it("does not blame a callback that cannot work with a proxy", async () => {
-    const clones = `id: "mine.clones", each: "pods", check: (pod) => structuredClone(pod).kind === "Pod"`
+    const clones = `id: "mine.clones", each: "pods", check: ({ spec }) => structuredClone(spec).containers.length > 0`
     expect((await alone(moduleWith(clones), 3)).status).toBe(0)
   })
 

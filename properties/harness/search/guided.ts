@@ -1,6 +1,7 @@
 /**
  * The search for counterexamples. Every run checks all selected properties that still stand, and no others. The
- * properties take turns in choosing the next run. Unless its budget is a time, the search depends only on its seed.
+ * openings play their runs first. The properties then take turns in choosing the next run. Unless its budget is a time,
+ * the search depends only on its seed and its openings.
  *
  * A run makes progress if it shows a property a new case, or a new value of a field. A source that makes progress gets
  * up to four times its share of the work. The reads of a built-in property or of a hand-written monitor are not
@@ -15,7 +16,7 @@ import { Random } from "#harness/generate/directed/random.ts"
 import { indexAt, shareOf } from "#harness/options/shard.ts"
 import { withTimeLimit } from "#harness/processes/signals.ts"
 import { Aim, type Candidate } from "#harness/search/guided/aim.ts"
-import { owedFactor, type SearchPlan } from "#harness/search/guided/plan.ts"
+import { owedFactor, type SearchPlan, shareAfterStored } from "#harness/search/guided/plan.ts"
 import { Shares, type Source as Part } from "#harness/search/guided/sources.ts"
 import { type Reaction, search, type Source } from "#harness/search/loop.ts"
 import { RealSearch } from "#harness/search/on-kubernetes/real-search.ts"
@@ -24,13 +25,26 @@ import { isProgressing } from "#harness/search/report/guided.ts"
 import type { PropertyTotals, SearchTotals } from "#harness/search/results/search-totals.ts"
 import type { Session } from "#harness/search/session.ts"
 import { costOf, isOfScenarios, nameOf, type Ran, scenarios } from "#harness/search/tally.ts"
-import type { Finished, Played } from "#harness/search/trial.ts"
+import type { Finished, Played, Trial } from "#harness/search/trial.ts"
 import { BadInput } from "#harness/files/bad-input.ts"
 import { mistakeInRequired } from "#harness/options/assumptions.ts"
+
+/** What an opening can do with the search. */
+export interface OpeningSearch {
+  readonly aims: ReadonlyArray<Aim>
+  /** False once the property is decided or the search is over. */
+  readonly stands: (aim: Aim) => boolean
+  /** Plays the run in this process, with all properties that stand, until it has a result for each of `aims`. */
+  readonly play: (candidate: Candidate, name: string, aims: ReadonlyArray<Aim>) => Promise<void>
+}
+
+/** A stage that proposes runs before the guided search, and outside its budget. */
+export type Opening = (search: OpeningSearch) => Promise<void>
 
 export interface GuidedOptions extends SearchPlan, Pick<Plan, "real" | "seed" | "shard"> {
   readonly properties: ReadonlyArray<Property>
   readonly sources: ReadonlyArray<Part>
+  readonly openings?: ReadonlyArray<Opening>
   readonly progress?: (done: number, text: string) => void
 }
 
@@ -41,7 +55,7 @@ interface PlannedRun {
   readonly aim?: Aim
 }
 
-/** ASSUMED: after this many events, no further operation or fault of a generated run begins. */
+/** ASSUMED: after this many events, no further operation or fault of a campaign's input begins. */
 const safetyEvents_max = 15_000
 /** ASSUMED: a generated run with this many events creates pods without end. It is left unfinished. */
 const events_max = 100_000
@@ -60,6 +74,7 @@ class GuidedRuns implements Source<PlannedRun, Played> {
   /** The runs that have counted, and those that are open. */
   #planned = 0
   #runs = 0
+  #openingRuns = 0
   #cost = 0
   #wall_ms = 0
   #unfinishedRuns = 0
@@ -75,6 +90,25 @@ class GuidedRuns implements Source<PlannedRun, Played> {
     this.#real = real && new RealSearch(real.label)
   }
 
+  async open(opening: Opening): Promise<void> {
+    const stands = (aim: Aim): boolean => !this.#session.isOver && this.#standing.includes(aim)
+    const play = async (candidate: Candidate, name: string, aims: ReadonlyArray<Aim>): Promise<void> => {
+      // The violation of another property ends a run early.
+      for (let isEarly = true; isEarly && aims.some(stands);) {
+        // A violation with recorded reads would have to be repeated without them.
+        const trial = { ...this.#trialOf(candidate, false), observed: [] }
+        const played = await this.#session.playHere(trial, this.#session.signal)
+        if ("left" in played) return
+        const run = indexAt(this.#options.shard, this.#openingRuns++)
+        const ran: Ran = { kind: "search", run, component: scenarios, example: name, ...played.ran }
+        const before = this.#standing
+        this.#decide(ran)
+        isEarly = this.#add(ran, played, before) === "replay"
+      }
+    }
+    await opening({ aims: this.#aims, stands, play })
+  }
+
   next(): PlannedRun | undefined {
     const { cost = Infinity, runs = Infinity, shard } = this.#options
     if (this.#session.isOver || this.#planned >= shareOf(shard, runs) || this.#cost >= cost) return undefined
@@ -86,19 +120,25 @@ class GuidedRuns implements Source<PlannedRun, Played> {
     return planned
   }
 
+  /** The share of its budget that the property has used. */
+  #spent({ cost, openings: { stored } }: Aim): number {
+    const { costPerProperty = Infinity } = this.#options
+    return cost / (costPerProperty * ((stored?.runsWithPremise ?? 0) > 0 ? shareAfterStored : 1))
+  }
+
   #deservesRuns(aim: Aim): boolean {
-    const { costPerProperty = Infinity, sources, stopsWithoutProgress } = this.#options
-    if (aim.cost >= costPerProperty) return aim.cost < owedFactor * costPerProperty && aim.pairs.hasUnplanned
+    const { sources, stopsWithoutProgress } = this.#options
+    if (this.#spent(aim) >= 1) return this.#spent(aim) < owedFactor && aim.pairs.hasUnplanned
     if (!stopsWithoutProgress || isProgressing(aim.evidence.runsSinceGain, this.#runs)) return true
     return sources.some((source) => source.hasUntried?.(aim) === true)
   }
 
   #simulated(aims: ReadonlyArray<Aim>): PlannedRun | undefined {
-    const { costPerProperty = Infinity, seed, shard } = this.#options
+    const { seed, shard } = this.#options
     for (let offset = 0; offset < aims.length; offset++) {
       const aim = aims[(shard.index - 1 + this.#turn + offset) % aims.length]!
       const random = new Random(seed, `search ${indexAt(shard, this.#turn)}`)
-      const found = aim.cost < costPerProperty ? this.#shares.next(aim, random) : this.#shares.nextOwed(aim, random)
+      const found = this.#spent(aim) < 1 ? this.#shares.next(aim, random) : this.#shares.nextOwed(aim, random)
       if (found === undefined) continue
       this.#turn++
       return { ...found, aim }
@@ -106,13 +146,19 @@ class GuidedRuns implements Source<PlannedRun, Played> {
     return undefined
   }
 
-  play({ candidate: { describedFrom, origin }, source }: PlannedRun, signal: AbortSignal): Promise<Played> {
+  #trialOf({ describedFrom, isGiven = false, origin }: Candidate, isOnKubernetes: boolean): Trial {
     const idsOf = (aims: ReadonlyArray<Aim>): ReadonlyArray<string> => aims.map(({ property }) => property.id)
     const refuted = [...this.#refutedBefore, ...idsOf(this.#aims.filter((aim) => !this.#standing.includes(aim)))]
     const observed = idsOf(this.#standing.filter(({ isObserved }) => isObserved))
-    const limits =
-      this.#options.isOfManifests === true ? { describedFrom: 0 } : { describedFrom, safetyEvents_max, events_max }
-    return this.#session.play({ origin, refuted, observed, ...limits, isOnKubernetes: source === undefined }, signal)
+    const trial = { origin, refuted, observed, describedFrom, isOnKubernetes }
+    if (this.#options.isOfManifests === true) return { ...trial, describedFrom: 0 }
+    if (isGiven) return trial
+    // A scenario keeps all its steps, because its last ones are what it was made for.
+    return "scenario" in origin ? { ...trial, events_max } : { ...trial, events_max, safetyEvents_max }
+  }
+
+  play({ candidate, source }: PlannedRun, signal: AbortSignal): Promise<Played> {
+    return this.#session.play(this.#trialOf(candidate, source === undefined), signal)
   }
 
   learn(played: Played, planned: PlannedRun): Reaction | undefined {
@@ -126,25 +172,33 @@ class GuidedRuns implements Source<PlannedRun, Played> {
     }
     const ran = this.#numbered(played, planned)
     const before = this.#standing
-    this.#options.progress?.(
-      Math.min(...before.map(({ cost }) => cost)) / (owedFactor * (this.#options.costPerProperty ?? Infinity)),
-      nameOf(ran)
-    )
+    this.#options.progress?.(Math.min(...before.map((aim) => this.#spent(aim))) / owedFactor, nameOf(ran))
     this.#decide(ran)
-    if (source !== undefined) this.#learnFrom(played, { aim: planned.aim!, candidate, source }, before)
+    if (source !== undefined) {
+      const cost = costOf(ran)
+      this.#cost += cost
+      planned.aim!.cost += cost
+      this.#shares.charge(source, cost, this.#learnFrom(played, candidate, source.component ?? "", before))
+      source.learn?.(candidate, played)
+    }
+    return this.#add(ran, played, before)
+  }
+
+  /** `before` are the aims that stood when the run began. */
+  #add(ran: Ran, played: Finished, before: ReadonlyArray<Aim>): Reaction | undefined {
+    this.#unfinishedRuns += Number(played.isCut ?? false)
     if (this.#session.add(ran, played) === "end" || this.#standing.length === 0) return "end"
     const unobservable = this.#standing.find(({ property }) => property.id === played.unobservable)
     if (unobservable !== undefined) unobservable.isObserved = false
     return unobservable !== undefined || this.#standing.length < before.length ? "replay" : undefined
   }
 
-  #numbered({ isCut = false, ran }: Finished, { source }: PlannedRun): Ran {
+  #numbered({ ran }: Finished, { source }: PlannedRun): Ran {
     const { isAlone, real, shard } = this.#options
     const run = indexAt(shard, this.#runs++)
     const component = source === undefined ? scenarios : source.component
     const place = source === undefined ? ` on ${real!.label}` : ""
     const example = isAlone && source !== undefined ? undefined : `search run ${run + 1}${place}`
-    this.#unfinishedRuns += Number(isCut)
     return {
       kind: isAlone ? "numbered" : "search",
       run,
@@ -162,20 +216,15 @@ class GuidedRuns implements Source<PlannedRun, Played> {
     this.#standing = this.#standing.filter(({ property }) => !this.#decided.has(property.id))
   }
 
-  /** `checked` are the aims that stood when the run began. */
-  #learnFrom(finished: Finished, planned: Required<PlannedRun>, checked: ReadonlyArray<Aim>): void {
-    const { candidate, source } = planned
+  /** `checked` are the aims that stood when the run began. Returns true if the run has made progress. */
+  #learnFrom(finished: Finished, candidate: Candidate, component: string, checked: ReadonlyArray<Aim>): boolean {
     const premisesOf = ({ property }: Aim): number => finished.cases[property.id]?.premises ?? 0
-    const cost = costOf({ ...finished.ran, ...(source.component && { component: source.component }) })
-    const withNews = checked.filter((aim) => aim.learn(source.component ?? "", candidate, finished))
-    const isProgress = this.#standing.some((aim) => (aim.isObserved ? withNews.includes(aim) : premisesOf(aim) > 0))
-    this.#cost += cost
-    planned.aim.cost += cost
-    this.#shares.charge(source, cost, isProgress)
-    source.learn?.(candidate, finished)
-    if (!isOfScenarios(source)) return
-    const premiseOf = checked.filter((aim) => premisesOf(aim) > 0).map(({ property }) => property.id)
-    this.#real?.offer({ candidate, newFor: withNews.map(({ property }) => property.id), premiseOf })
+    const withNews = checked.filter((aim) => aim.learn(component, candidate, finished))
+    if (isOfScenarios({ component })) {
+      const premiseOf = checked.filter((aim) => premisesOf(aim) > 0).map(({ property }) => property.id)
+      this.#real?.offer({ candidate, newFor: withNews.map(({ property }) => property.id), premiseOf })
+    }
+    return this.#standing.some((aim) => (aim.isObserved ? withNews.includes(aim) : premisesOf(aim) > 0))
   }
 
   get totals(): SearchTotals {
@@ -200,6 +249,7 @@ export const guidedSearch = async (options: GuidedOptions, session: Session): Pr
   }
   const runs = new GuidedRuns(options, session)
   const signal = withTimeLimit(session.signal, (options.minutes ?? Infinity) * 60_000)
+  for (const opening of options.openings ?? []) await runs.open(opening)
   await search(runs, { jobs: session.jobs, signal })
   session.results.addSearch(runs.totals)
 }

@@ -65,6 +65,9 @@ const ranOf = ({ broken, counts, reached, rested, undecided }: RunResult, input:
   ...((broken !== undefined || undecided.length > 0) && { input })
 })
 
+const doubtsAtCut = ({ unmetEndState: id }: Run): ReadonlyArray<string> =>
+  id === undefined ? [] : [`${id}: it was false when the run was cut, because the run had too many events`]
+
 /**
  * The checks with which a violated run is repeated, if it is. A violation of an observed property counts only if it
  * recurs without the proxies. In a campaign, a built-in property may have ended the run before one of the user's
@@ -203,13 +206,15 @@ export class Player {
     if (typeof repeated === "string" && isObserved) return repeated
     const again = typeof repeated === "string" ? undefined : repeated
     const result = isObserved ? again!.result() : { ...run.result(), broken: again?.result().broken ?? found }
+    const isCut = !run.isOver && result.broken === undefined
     const outcome: Outcome = {
       ...observers.resultsOf(run, input),
-      ran: ranOf(result, input),
-      cases: { ...run.cases(), ...again?.cases() },
+      ran: ranOf(isCut ? { ...result, undecided: [...result.undecided, ...doubtsAtCut(run)] } : result, input),
+      // The rest of a cut run may violate any property, so its cases are no evidence.
+      cases: isCut ? {} : { ...run.cases(), ...again?.cases() },
       tried: prepared.added?.(),
       unobservable: isObserved && failedId(result.broken) !== failedId(found) ? failedId(found) : undefined,
-      isCut: !run.isOver && result.broken === undefined
+      isCut
     }
     return { input, outcome }
   }

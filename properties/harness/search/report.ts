@@ -13,7 +13,7 @@ import { saveInconclusive } from "#harness/search/report/inconclusive.ts"
 import type { Campaign } from "#harness/search/results.ts"
 import { realCaveat, realFacts, realRunsOf, whyNotReal } from "#harness/search/report/real-runs.ts"
 import { usersIn } from "#harness/search/guided/plan.ts"
-import { searchedIn, searchFacts, withFailedPremise } from "#harness/search/report/guided.ts"
+import { leftOutOf, searchedIn, searchFacts, withFailedPremise } from "#harness/search/report/guided.ts"
 import { chartClaims } from "#harness/report/chart-claims.ts"
 import { type Judging, judging } from "#harness/options/checks.ts"
 import type { ModeContext } from "#harness/options/mode.ts"
@@ -31,12 +31,8 @@ import { defaultRelease } from "#model/kinds/releases.ts"
 import { pairTables } from "#harness/search/report/pairs.ts"
 import { limitsOf } from "#harness/search/report/unsimulated.ts"
 
-/** What the recordings of the known defects have shown. */
-export interface RecordedDefects {
-  /** The ids of the properties that need no search. */
-  readonly refuted: ReadonlyArray<string>
-  readonly addTo: (report: Report, context: ModeContext) => Report
-}
+/** Adds what the recordings of the known defects show. */
+export type RecordedDefects = (report: Report, context: ModeContext) => Report
 
 export interface ReportOptions {
   readonly choice?: Choice
@@ -123,16 +119,16 @@ export const campaignReport = (
     choice
   )
   const { counted, ownFailures, undecided } = blamed(counterexamples, findings, bug === undefined ? selection.own : [])
-  const searched = searchedIn(searches).filter(({ id }) => recorded?.refuted.includes(id) !== true)
+  const searched = searchedIn(searches)
   const claims = propertyClaims(campaign, checks).map((claim) => withFailedPremise(claim, searched))
-  const hasCoverage = !hasSearch(campaign) || !selection.isNarrowed || context.isVerbose
   const { examples, faults, lines, operations, runs, seed, variations, wall_ms } = summary
+  const hasOwnRuns = runs + examples + variations > 0 || searched.length === 0
+  const hasCoverage = hasOwnRuns && (!hasSearch(campaign) || !selection.isNarrowed || context.isVerbose)
   const knownDefects = knownDefectsIn(cases)
   const inconclusive = saveInconclusive(campaign, context.out)
   const charts = isOfOtherSimulator ? undefined : coveredCharts(coverage)
   const conditions = campaign.targets && conditionCoverage(campaign.targets, options.properties)
   const real = realRunsOf(searches)
-  const isSpared = summary.runs + summary.searchRuns === 0 && (recorded?.refuted.length ?? 0) > 0
   const isOfUser = recorded !== undefined && usersIn(selection).length > 0
   const report: Report = {
     claims: claimsBeside(ownFailures, [...claims, ...chartClaims(coverage, selection.ids)]),
@@ -141,14 +137,14 @@ export const campaignReport = (
     findings: counted,
     ownFailures,
     knownDefects,
-    undecided: [...(isSpared ? [] : undecidedOf(summary)), ...undecided, ...whyNotReal(real, counted)],
+    undecided: [...undecidedOf(summary), ...undecided, ...whyNotReal(real, counted)],
     facts: [
       ...listed("Planted bug", bug === undefined ? [] : [`${bug.id} (${bug.source})`, bug.mechanism]),
       ...(note === undefined ? [] : [note()]),
       ...searchFacts(searched, campaign, context.isVerbose),
       ...sweepFacts(sweep),
       ...realFacts(real),
-      ...(isSpared ? [] : runFacts(summary, context.isVerbose)),
+      ...(hasOwnRuns ? runFacts(summary, context.isVerbose) : []),
       ["Kubernetes", releaseText(campaign.kubernetes ?? defaultRelease)],
       ...savedFacts(inconclusive),
       ...(isOfOtherSimulator
@@ -159,7 +155,7 @@ export const campaignReport = (
     incidents: pairTables(searched, counted),
     statistics: { runs: runs + examples + variations, events: lines, wall_ms, faults, operations, charts },
     sentences: { held: selection.isNarrowed ? "no selected property was violated" : undefined },
-    ...(isOfUser && limitsOf(searched, realCaveat(real))),
+    ...(isOfUser && limitsOf(searched, [...leftOutOf(searched, searches), realCaveat(real)].join("; "))),
     seed,
     json: () => ({
       ...jsonOf(summary, coverage),
@@ -172,5 +168,5 @@ export const campaignReport = (
       reducedCluster: reductions
     })
   }
-  return recorded?.addTo(report, context) ?? report
+  return recorded?.(report, context) ?? report
 }

@@ -9,6 +9,8 @@ import type { Finished, Played, Trial } from "#harness/search/trial.ts"
 
 export interface SessionOptions extends Limits {
   readonly play: Play<Trial, Played>
+  /** Plays a trial in this process, so that no worker has to start (default: `play`). */
+  readonly playHere?: Play<Trial, Played>
   readonly results: Results
   /** The wall time that is left. */
   readonly limit_ms?: number | undefined
@@ -25,6 +27,7 @@ export class Session implements Limits {
   /** Aborts at the time limit too. */
   readonly signal: AbortSignal
   readonly play: Play<Trial, Played>
+  readonly playHere: Play<Trial, Played>
   readonly results: Results
   /** The ids of the violated properties. */
   readonly refuted: Set<string>
@@ -37,6 +40,7 @@ export class Session implements Limits {
     this.jobs = options.jobs
     this.signal = withTimeLimit(options.signal, options.limit_ms ?? Infinity)
     this.play = options.play
+    this.playHere = options.playHere ?? options.play
     this.results = options.results
     this.refuted = new Set(options.refuted)
   }

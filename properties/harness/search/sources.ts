@@ -1,6 +1,7 @@
 /** The sources that a plan asks for, in their order: the search for the selected properties, and then the campaign. */
 import { wholeCorpus } from "#harness/generate/corpus.ts"
 import type { RunInput } from "#harness/generate/run-input.ts"
+import type { ModeContext } from "#harness/options/mode.ts"
 import type { Options } from "#harness/run.ts"
 import { CampaignRuns, type CampaignOptions } from "#harness/search/campaign.ts"
 import { loadCorpus, saveEntry } from "#harness/search/corpus-directory.ts"
@@ -9,28 +10,43 @@ import type { Plan } from "#harness/search/plan.ts"
 import type { Session } from "#harness/search/session.ts"
 import { writtenIfPossible } from "#harness/report/output-directory.ts"
 
-export const searchSelected = async (plan: Plan, sought: Options, session: Session): Promise<void> => {
+/** Without a command's context, the guided search is the only stage. */
+export const searchSelected = async (
+  plan: Plan,
+  sought: Options,
+  session: Session,
+  context?: ModeContext
+): Promise<void> => {
   if (plan.search === undefined) return
   // These take a moment to load, and most campaigns have no search.
   const { guidedSearch } = await import("#harness/search/guided.ts")
-  const { generatedSources } = await import("#harness/search/guided/sources.ts")
-  const { real, seed, shard } = plan
+  const { generatedSources, recipesFor } = await import("#harness/search/guided/sources.ts")
   const { aroundScenariosOf } = await import("#harness/search/around.ts")
-  const sources = generatedSources(plan, sought, aroundScenariosOf(sought.properties, plan))
-  await guidedSearch({ ...plan.search, real, seed, shard, sources, properties: sought.properties }, session)
+  const { openingsOf } = await import("#harness/search/openings.ts")
+  const { real, seed, shard } = plan
+  const { properties } = sought
+  const recipes = recipesFor(plan, sought)
+  const sources = generatedSources(plan, properties, recipes, aroundScenariosOf(properties, plan))
+  const openings = context === undefined ? [] : openingsOf(plan, recipes, context)
+  await guidedSearch({ ...plan.search, real, seed, shard, sources, properties, openings }, session)
 }
+
+/** True if the search has had all the time, was asked for its first stages only, or has left no property standing. */
+const isAllDone = ({ runs, search }: Plan, sought: Options, { refuted }: Session): boolean =>
+  search !== undefined &&
+  ((search.isAlone && runs === undefined) || runs === 0 || sought.properties.every(({ id }) => refuted.has(id)))
 
 /** `inputs` take the place of generated ones. */
 export const playCampaign = async (
   plan: Plan,
-  { properties }: Options,
+  { checks: { properties }, sought }: { readonly checks: Options; readonly sought: Options },
   session: Session,
   inputs: Iterable<RunInput> | undefined
 ): Promise<void> => {
   const { corpus, runs } = plan
-  // After a search with --only, only the corpus is left to play, and only if the search has not had all the time.
+  if (isAllDone(plan, sought, session)) return
+  // After a search with --only, only the corpus is left to play.
   const isSearchAlone = plan.search?.isAlone === true
-  if (isSearchAlone && (runs === undefined || properties.every(({ id }) => session.refuted.has(id)))) return
   const options: CampaignOptions = {
     ...plan,
     properties,

@@ -53,9 +53,10 @@ export const variedSituations = "varied situations"
 export const scenarios = "scenarios"
 export const variedScenarios = "varied scenarios"
 export const incidents = "incidents"
+export const conditions = "conditions"
 
 export const isOfScenarios = ({ component = "" }: { readonly component?: string | undefined }): boolean =>
-  [scenarios, variedScenarios, incidents].includes(component)
+  [scenarios, variedScenarios, incidents, conditions].includes(component)
 export const isOfSituations = ({ component }: Pick<Ran, "component">): boolean =>
   component === situations || component === variedSituations
 

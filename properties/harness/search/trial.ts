@@ -7,6 +7,7 @@ import type { RunInput } from "#harness/generate/run-input.ts"
 import type { Directed } from "#harness/search/campaign/directed-runs.ts"
 import type { Reached } from "#harness/search/campaign/pairs.ts"
 import type { Reads } from "#harness/search/guided/reads.ts"
+import type { Request } from "#harness/search/recipes/conditions.ts"
 import type { ScenarioData } from "#harness/search/recipes/recipe.ts"
 import type { Ran } from "#harness/search/tally.ts"
 
@@ -39,13 +40,6 @@ export interface Trial {
   readonly describedFrom?: number | undefined
   /** Repeats the run, and compares all events. */
   readonly selfCheck?: "in this process" | "in another process too" | undefined
-}
-
-/** A kind of write of one process. `resource` may be as "pods/status". */
-export interface Request {
-  readonly process: string
-  readonly verb: string
-  readonly resource: string
 }
 
 export interface Finished {

@@ -10,7 +10,7 @@ import { playOnKubernetes, type RealRun } from "#harness/external/confirm/play.t
 import type { Kubernetes } from "#harness/external/on-kubernetes/commands.ts"
 import { onKubernetes, whyNotPlayable } from "#harness/external/on-kubernetes/input.ts"
 import { packageFile } from "#harness/package-files.ts"
-import { inputOfFile } from "#harness/search/known-defects/defect-input.ts"
+import { inputOfFile } from "#harness/dev/defect-input.ts"
 import { keptLines, type Recording } from "#harness/search/known-defects/recording.ts"
 import type { KnownDefect } from "#properties/framework/property/known-defect.ts"
 

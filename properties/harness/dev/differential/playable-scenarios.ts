@@ -41,7 +41,7 @@ const playable = (recipe: Recipe): ScenarioData | undefined => {
  */
 export const playableScenarios = (seed: number, count: number): Chosen => {
   const anything = always({ id: "anything", says: "anything", each: "pods", check: () => true })
-  const generator = new RecipeGenerator(new Interests(anything), () => [])
+  const generator = new RecipeGenerator(new Interests(anything))
   const recipes = Array.from({ length: recipesPerScenario * count }, (_, index) =>
     generator.generate(new Random(seed, `scenario ${index}`))
   )

@@ -1,6 +1,7 @@
 /** Reads, checks and changes the objects that the steps of a session create. */
 import { bodyOf } from "#impl/api-server/body.ts"
-import { builtIn, defaulted, prepareForCreate } from "#impl/api-server/registry.ts"
+import { mergePatch } from "#impl/api-server/merge-patch.ts"
+import { builtIn, defaulted, type Prepared, prepareForCreate, prepareForUpdate } from "#impl/api-server/registry.ts"
 import type { SessionStep } from "#model/events/operations/sessions.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"
@@ -18,10 +19,10 @@ export const creating = (step: SessionStep, object: unknown): SessionStep => ({
   request: { ...step.request, ...{ object } }
 })
 
-/** The number of errors that validation finds in a new object. */
-const errorsIn = (resource: Resource, object: unknown): number => {
+/** Undefined if the object cannot be decoded. */
+const prepareNew = (resource: Resource, object: unknown): Prepared | undefined => {
   const body = bodyOf(builtIn(resource).kind, object)
-  if (body.type === "refused") return Infinity
+  if (body.type === "refused") return undefined
   const metadata = {
     name: "generated",
     uid: "generated",
@@ -31,8 +32,25 @@ const errorsIn = (resource: Resource, object: unknown): number => {
     ...body.object,
     metadata: { ...metadata, ...(body.object.metadata as Partial<ApiObject["metadata"]>) }
   }
-  const prepared = prepareForCreate(resource, defaulted(resource, named), 0)
-  return prepared.type === "ready" ? 0 : (prepared.status.details?.causes?.length ?? Infinity)
+  return prepareForCreate(resource, defaulted(resource, named), 0)
+}
+
+/** The number of errors that validation finds in a new object. */
+const errorsIn = (resource: Resource, object: unknown): number => {
+  const prepared = prepareNew(resource, object)
+  return prepared?.type === "ready" ? 0 : (prepared?.status.details?.causes?.length ?? Infinity)
+}
+
+/** True if validation accepts the merge patch for the object, both before its creation and afterwards. */
+export const isAcceptedUpdate = (resource: Resource, object: unknown, patch: unknown): boolean => {
+  const created = prepareNew(resource, object)
+  if (created?.type !== "ready" || errorsIn(resource, mergePatch(object, patch)) > 0) return false
+  const existing = { ...created.object, metadata: { ...created.object.metadata, resourceVersion: "1" } } as ApiObject
+  const body = bodyOf(builtIn(resource).kind, mergePatch(existing, patch))
+  if (body.type === "refused") return false
+  return (
+    prepareForUpdate(resource, existing, defaulted(resource, body.object as ApiObject), undefined, 0).type === "ready"
+  )
 }
 
 /**

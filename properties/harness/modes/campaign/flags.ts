@@ -41,15 +41,16 @@ export const campaignFlags = {
   waive,
   shrinkSeconds: number("Total time for shrinking violations, in seconds (default: 60; with --on-kubernetes, 300)"),
   runs: integer(
-    "Number of generated runs, not counting the corpus (default without --minutes: 10, after any search)",
-    1
+    "Number of generated runs, not counting the corpus (default without --minutes: 10, after any search); " +
+      "with --properties, 0 checks only the stored runs",
+    0
   ),
   jobs: integer("Number of worker processes (default: one per core)", 1),
   about: choice("Generate runs for one component or focus area only (default: all)", [
     ...componentNames,
     ...focusAreaNames
   ]),
-  examples: toggle("Also run the corpus and its variations; --no-examples disables it", true),
+  examples: toggle("Also use the stored runs, and the corpus with its variations; --no-examples disables them", true),
   corpus: text("Directory in which inputs that reach new states are saved for the next campaign")
 }
 export type CampaignFlags = ValuesOf<typeof campaignFlags>

@@ -124,6 +124,9 @@ export const checkCampaign = async (flags: CampaignFlags & GivenInputs, context:
   const inputs = givenInputs(flags, plan, choice)
   const search = inputs === undefined ? searchFor(flags, choice) : undefined
   const own = search === undefined ? [] : usersIn(judging(undefined, choice).selection)
+  if (own.length === 0 && flags.runs === 0) {
+    throw new BadInput({ message: "--runs 0 checks your own properties on the stored runs: give --properties FILE" })
+  }
   if (own.length === 0 && (flags.onKubernetes || flags.waive.length > 0)) {
     const flag = flags.onKubernetes ? "--on-kubernetes" : "--waive"
     throw new BadInput({
@@ -140,10 +143,9 @@ export const checkCampaign = async (flags: CampaignFlags & GivenInputs, context:
   const real = flags.onKubernetes ? await kubernetesOf(plan.kubernetes, context) : undefined
   // --minutes does not count the build.
   const minutes = plan.minutes && plan.minutes + (performance.now() - building_ms) / 60_000
-  const ended = flags.failFast && (recorded?.refuted.length ?? 0) > 0 && { runs: 0, examples: false }
   const runs = shareOf(plan.shard, (search ?? plan).runs ?? Infinity)
   const jobs = Math.min(flags.jobs ?? availableParallelism(), Math.max(1, runs))
-  const planned = { ...plan, jobs, minutes, real, ...ended, search: search && { ...search, ...ended } }
+  const planned = { ...plan, jobs, minutes, real, search }
   const note = corpus && ((): Fact => ["Corpus", corpusNote(corpus, loaded)])
   const shrinkSeconds = flags.shrinkSeconds ?? defaultShrinkSeconds[real === undefined ? "simulated" : "real"]
   return checkPlan(planned, { shrinkSeconds, choice, inputs, note, recorded }, context)

@@ -3,12 +3,27 @@ import type { Property } from "#properties/framework/property.ts"
 import { callbacksOf } from "#properties/framework/property/observation.ts"
 import { isBuiltIn } from "#harness/checks/built-in.ts"
 import type { Random } from "#harness/generate/directed/random.ts"
-import { Evidence, unobservedReads } from "#harness/search/guided/evidence.ts"
+import { Evidence, type Gain, unobservedReads } from "#harness/search/guided/evidence.ts"
+import type { Reads } from "#harness/search/guided/reads.ts"
 import { Interests } from "#harness/search/recipes/interests.ts"
-import type { PropertyTotals } from "#harness/search/results/search-totals.ts"
+import type { PropertyTotals, StoredTotals } from "#harness/search/results/search-totals.ts"
 import { costOf } from "#harness/search/tally.ts"
 import type { Finished, Origin } from "#harness/search/trial.ts"
 import { PairCoverage } from "#harness/search/incidents/pair-coverage.ts"
+
+/** What one run has shown a property. */
+export interface Shown {
+  readonly meetsPremise: boolean
+  /** Absent if the property is not observed. */
+  readonly reads: Reads | undefined
+  readonly cost: number
+}
+
+export const shownBy = ({ cases, ran, reads }: Finished, { property: { id } }: Aim): Shown => ({
+  meetsPremise: (cases[id]?.premises ?? 0) > 0,
+  reads: reads?.[id],
+  cost: costOf(ran)
+})
 
 /** A run that the search may make. */
 export interface Candidate {
@@ -16,13 +31,15 @@ export interface Candidate {
   /** Present for a scenario, which can be kept and varied. `aim` is that of the property which has kept it. */
   readonly vary?: (aim: Aim, random: Random) => Candidate
   /** Tells its generator what it has shown a property. Returns true if it is worth keeping even without progress. */
-  readonly learn?: (aim: Aim, finished: Finished) => boolean
+  readonly learn?: (aim: Aim, shown: Shown) => boolean
   /**
    * Takes the place of `learn` in a run that was made for one property, and that only this property may keep. It
    * receives undefined if the run could not be played.
    */
   readonly owner?: { readonly aim: Aim; readonly onResult: (finished: Finished | undefined) => boolean }
   readonly describedFrom?: number
+  /** True for a scenario of the user, which is played to its end however many events it has. */
+  readonly isGiven?: boolean
 }
 
 interface Kept {
@@ -45,6 +62,8 @@ export class Aim {
   cost = 0
   /** It becomes false if a callback behaves differently with proxies, as one that calls `structuredClone` does. */
   isObserved: boolean
+  /** What the first two stages have covered. */
+  readonly openings: { retried?: number; stored?: StoredTotals } = {}
   readonly #kept: Array<Kept> = []
 
   constructor(property: Property) {
@@ -68,21 +87,36 @@ export class Aim {
   }
 
   /** `source` names the source of the run. Returns true if the run has shown the property something new. */
-  learn(source: string, { learn, owner, vary }: Candidate, finished: Finished): boolean {
-    const { cases, ran, reads } = finished
-    const { isExcluded = false, premises = 0 } = cases[this.property.id] ?? {}
-    const gain = this.evidence.addRun(reads?.[this.property.id] ?? unobservedReads(source, premises), premises)
-    if (gain.values > 0) this.interests.addFields(this.evidence.constants.keys())
-    const isProgress = gain.cases + gain.values > 0
+  learn(source: string, candidate: Candidate, finished: Finished): boolean {
+    const { learn, owner } = candidate
+    const { isExcluded = false, premises = 0 } = finished.cases[this.property.id] ?? {}
+    const shown = shownBy(finished, this)
+    const isProgress = this.#isProgress(
+      this.evidence.addRun(shown.reads ?? unobservedReads(source, premises), premises)
+    )
     const isWanted =
-      owner === undefined ? !isExcluded && learn?.(this, finished) : owner.aim === this && owner.onResult(finished)
-    if (vary === undefined || isExcluded) return isProgress
-    const depth = premises > 0 ? Infinity : (reads?.[this.property.id]?.nearestMiss?.reads ?? 0)
-    if (isWanted === true || isProgress) this.#kept.push({ vary, depth, cost: costOf(ran), variations: 0 })
+      owner === undefined ? !isExcluded && learn?.(this, shown) : owner.aim === this && owner.onResult(finished)
+    if (!isExcluded && (isWanted === true || isProgress)) this.#keep(candidate, shown)
     return isProgress
   }
 
+  /** A stored run can be varied like a live one, but it is no run of the search. */
+  learnStored(candidate: Candidate, shown: Shown): void {
+    const isProgress = shown.reads === undefined || this.#isProgress(this.evidence.addReads(shown.reads))
+    if (candidate.learn?.(this, shown) === true || isProgress) this.#keep(candidate, shown)
+  }
+
+  #isProgress({ cases, values }: Gain): boolean {
+    if (values > 0) this.interests.addFields(this.evidence.constants.keys())
+    return cases + values > 0
+  }
+
+  #keep({ vary }: Candidate, { cost, meetsPremise, reads }: Shown): void {
+    const depth = meetsPremise ? Infinity : (reads?.nearestMiss?.reads ?? 0)
+    if (vary !== undefined) this.#kept.push({ vary, depth, cost, variations: 0 })
+  }
+
   totals(): PropertyTotals {
-    return { ...this.evidence.totals(this.isObserved), pairs: this.pairs.totals }
+    return { ...this.evidence.totals(this.isObserved), ...this.openings, pairs: this.pairs.totals }
   }
 }

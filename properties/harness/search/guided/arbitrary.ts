@@ -48,7 +48,7 @@ class PropertyInputs extends fc.Arbitrary<RunInput> {
   override generate(source: fc.Random, bias: number | undefined): fc.Value<RunInput> {
     if (this.interests.length === 0) return this.#ordinary.generate(source, bias)
     const random = new Random(source.nextInt(0, seed_max), "holds")
-    const generator = new RecipeGenerator(random.pick(this.interests), () => [])
+    const generator = new RecipeGenerator(random.pick(this.interests))
     const [value] = random.chance(scenarioShare) ? valueOf(scenarioOf(generator.generate(random))) : []
     return value ?? this.#ordinary.generate(source, bias)
   }

@@ -38,15 +38,20 @@ export class Evidence {
     return this.#runsSinceGain
   }
 
-  addRun({ cases, changes = {}, constants, nearestMiss, values }: Reads, premises: number): Gain {
+  addRun(reads: Reads, premises: number): Gain {
+    const gain = this.addReads(reads)
+    if (premises > 0) this.#runsWithPremise++
+    this.#runsSinceGain = gain.cases + gain.values > 0 ? 0 : this.#runsSinceGain + 1
+    return gain
+  }
+
+  addReads({ cases, changes = {}, constants, nearestMiss, values }: Reads): Gain {
     const gain = { cases: addAll(this.#cases, cases), values: addAll(this.#values, values) }
     for (const [field, value] of Object.entries(constants)) {
       this.constants.set(field, this.constants.getOrInsert(field, value) === value ? value : null)
     }
     for (const [field, hasChanged] of Object.entries(changes)) this.#changes[field] ||= hasChanged
     if ((nearestMiss?.reads ?? -1) > (this.#nearestMiss?.reads ?? -1)) this.#nearestMiss = nearestMiss
-    if (premises > 0) this.#runsWithPremise++
-    this.#runsSinceGain = gain.cases + gain.values > 0 ? 0 : this.#runsSinceGain + 1
     return gain
   }
 

@@ -10,6 +10,7 @@ export class Recipes {
   readonly #seed: number
   readonly #scenes = new Map<Aim, PlainScenes>()
   readonly #generators = new Map<Aim, RecipeGenerator>()
+  readonly #withPremise = new Map<Aim, Array<{ readonly recipe: Recipe; readonly cost: number }>>()
   /** A property's id, with a kind of workload and an entry of its interest that have met its premise together. */
   readonly #joins = new Set<string>()
 
@@ -19,27 +20,40 @@ export class Recipes {
     this.#settings = settings
   }
 
-  readonly generate = (aim: Aim, random: Random): Candidate => this.#candidate(this.#generatorOf(aim).generate(random))
+  readonly generate = (aim: Aim, random: Random): Candidate => this.candidateOf(this.#generatorOf(aim).generate(random))
+
+  /** A recipe that has met the premise, under new conditions. The cheap ones are the most likely. */
+  readonly underConditions = (aim: Aim, random: Random): Candidate => {
+    const generator = this.#generatorOf(aim)
+    const known = this.#withPremise.get(aim)
+    const recipe =
+      known === undefined ? generator.generate(random) : random.weighted(known, ({ cost }) => 1 / cost).recipe
+    return this.candidateOf(generator.withConditions(recipe, random))
+  }
 
   readonly scenesFor = (aim: Aim): PlainScenes =>
     this.#scenes.getOrInsertComputed(aim, () => {
-      const candidateOf = (recipe: Recipe): Candidate => this.#candidate(recipe)
+      const { candidateOf } = this
       const { numbers } = aim.interests
       return new PlainScenes(aim, { seed: this.#seed, generator: this.#generatorOf(aim), numbers, candidateOf })
     })
 
   #generatorOf(aim: Aim): RecipeGenerator {
-    const fieldsRead = (): Iterable<string> => aim.evidence.constants.keys()
-    return this.#generators.getOrInsertComputed(aim, () => new RecipeGenerator(aim.interests, fieldsRead))
+    return this.#generators.getOrInsertComputed(aim, () => new RecipeGenerator(aim.interests))
   }
 
-  #candidate(recipe: Recipe): Candidate {
+  readonly candidateOfScenario = (scenario: ScenarioData): Candidate => ({
+    origin: { scenario: { ...this.#settings, ...scenario } }
+  })
+
+  readonly candidateOf = (recipe: Recipe): Candidate => {
     return {
-      origin: { scenario: { ...this.#settings, ...scenarioOf(recipe) } },
-      vary: (aim, random) => this.#candidate(this.#generatorOf(aim).vary(recipe, random)),
-      learn: (aim, finished) => {
-        const meetsPremise = (finished.cases[aim.property.id]?.premises ?? 0) > 0
-        this.scenesFor(aim).offer(recipe, finished)
+      ...this.candidateOfScenario(scenarioOf(recipe)),
+      vary: (aim, random) => this.candidateOf(this.#generatorOf(aim).vary(recipe, random)),
+      learn: (aim, shown) => {
+        const { cost, meetsPremise } = shown
+        this.scenesFor(aim).offer(recipe, shown)
+        if (meetsPremise) this.#withPremise.getOrInsert(aim, []).push({ recipe, cost })
         aim.interests.addRun(Object.keys(recipe.features), meetsPremise)
         return meetsPremise && this.#addJoins(aim, recipe)
       }

@@ -28,6 +28,6 @@ const readsOnlyObjects = (property: Property): boolean =>
 /** Raft and leader election cost half of a run's time. They are left out unless a property may concern them. */
 export const fastest = (given: RunInput, properties: ReadonlyArray<Property>): RunInput => {
   const input = withReadResources(given, properties)
-  if (!properties.every(readsOnlyObjects)) return input
+  if (input.topology.etcds > 1 || !properties.every(readsOnlyObjects)) return input
   return { ...input, topology: { ...input.topology, store: "abstract", leaderElect: false, addonsElect: false } }
 }

@@ -20,7 +20,7 @@ import { type SituationRun, Situations } from "#harness/search/campaign/situatio
 import type { Aim, Candidate } from "#harness/search/guided/aim.ts"
 import { Recipes } from "#harness/search/guided/recipes.ts"
 import type { Plan } from "#harness/search/plan.ts"
-import { scenarios, situations, variedScenarios, variedSituations } from "#harness/search/tally.ts"
+import { conditions, scenarios, situations, variedScenarios, variedSituations } from "#harness/search/tally.ts"
 import type { Finished } from "#harness/search/trial.ts"
 import { Incidents } from "#harness/search/incidents.ts"
 import type { AroundScenarios } from "#harness/search/around.ts"
@@ -96,18 +96,24 @@ const storedRunOf = (bug: string, properties: ReadonlyArray<Property>): Source =
 /** ASSUMED: under a planted bug, the runs about its component get half of the work. Few scenarios trigger the bug. */
 const plantedFactor = 23
 
+const allowsConditions = ({ interests }: Aim): boolean =>
+  interests.allows({ does: ["stale-cache"] }) || interests.allows({ does: ["failed-request"] })
+
+export const recipesFor = ({ kubernetes, seed }: Topic, { judge, properties }: Options): Recipes => {
+  const checksCluster = judge !== undefined || properties.some(isBuiltIn)
+  return new Recipes({ ...(kubernetes && { kubernetes }), ...(checksCluster && { allProperties: true }) }, seed)
+}
+
 /** The sources of a search without manifests. `around` has the scenario of each property that names one, by its id. */
 export const generatedSources = (
   topic: Topic,
-  { judge, properties }: Options,
+  properties: ReadonlyArray<Property>,
+  recipes: Recipes,
   around: ReadonlyMap<string, AroundScenarios>
 ): ReadonlyArray<Source> => {
-  const { about, bug, kubernetes, seed, shard } = topic
+  const { about, bug, shard } = topic
   const isAboutOnly = about !== undefined && bug === undefined
   if (isAboutOnly || properties.every(isBuiltIn)) return campaignSources(topic, properties)
-  const checksCluster = judge !== undefined || properties.some(isBuiltIn)
-  const settings = { ...(kubernetes && { kubernetes }), ...(checksCluster && { allProperties: true }) }
-  const recipes = new Recipes(settings, seed)
   const aroundOf = ({ property }: Aim): AroundScenarios | undefined => around.get(property.id)
   // Only the generators of scenarios can follow what a property asks of its runs.
   const isFree = ({ assume, id, require }: Property): boolean => (assume ?? require ?? around.get(id)) === undefined
@@ -116,6 +122,11 @@ export const generatedSources = (
     ...(bug === undefined ? [] : [storedRunOf(bug, properties)]),
     ...scenarioSources((aim, random) => (aroundOf(aim) ?? recipes).generate(aim, random)),
     new Incidents((aim) => (aroundOf(aim) ?? recipes).scenesFor(aim), shard),
+    {
+      component: conditions,
+      share: 7, // ASSUMED
+      next: (aim, random) => (allowsConditions(aim) ? (aroundOf(aim) ?? recipes).underConditions(aim, random) : "later")
+    },
     ...ofCampaign.map((source): Source => ({
       ...source,
       share: bug === undefined ? source.share : plantedFactor * source.share,

@@ -4,8 +4,8 @@
  */
 import type { Disturbance } from "#model/events/assumptions.ts"
 import type { Steps } from "#harness/search/recipes/actions.ts"
+import { kubelet, manager, scheduler, watchersOf, type Request } from "#harness/search/recipes/conditions.ts"
 import type { Fields } from "#harness/search/recipes/feature.ts"
-import type { Request } from "#harness/search/trial.ts"
 
 /** When a response begins. */
 export interface Moment {
@@ -92,9 +92,6 @@ const ofComponent = (name: string, does: Disturbance, step: Fields, handicap: nu
   isOfNode: false
 })
 
-export const manager = "controller-manager/0"
-export const scheduler = "scheduler/0"
-export const kubelet = "kubelet/node-a1"
 const machine = "node-a1"
 /** `heal` restarts the process sooner. */
 const down = (process: string): Fields => inject("process.crash", { process, restart_ms: 3_600_000 })
@@ -132,11 +129,9 @@ export const lastingFaults: ReadonlyArray<LastingFault> = [
 ]
 
 const componentOf = (process: string): string => process.split("/")[0]!.replace("-", " ")
-/** The scheduler decides by these. The controller manager watches every resource. */
-const schedulersResources = new Set(["pods", "nodes", "persistentvolumeclaims", "persistentvolumes"])
 
 const staleFaults = (resource: string): ReadonlyArray<LastingFault> =>
-  [manager, ...(schedulersResources.has(resource) ? [scheduler] : [])].map((process) => {
+  watchersOf(resource).map((process) => {
     const step = inject("watch.hold", { process, resource })
     return { ...ofComponent(`${componentOf(process)} stale for one kind`, "stale-cache", step, 0.6), resource }
   })

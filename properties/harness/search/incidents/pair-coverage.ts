@@ -12,6 +12,18 @@ export class PairCoverage {
   readonly #pairs = new Map<string, PairTotals>()
   /** The pairs that have had a run, or whose run is open. */
   readonly #planned = new Set<string>()
+  /** The pairs whose stored runs have met the premise. */
+  readonly #covered = new Set<string>()
+
+  cover(pair: Pair): void {
+    this.#covered.add(keyOf(pair))
+    this.plan(pair)
+    this.addRun(pair, true, 0)
+  }
+
+  isCovered(pair: Pair): boolean {
+    return this.#covered.has(keyOf(pair))
+  }
 
   add(pair: Pair): void {
     this.#pairs.getOrInsert(keyOf(pair), { ...pair, runs: 0, runsWithPremise: 0, reads: 0 })

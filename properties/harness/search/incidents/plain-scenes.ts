@@ -4,7 +4,7 @@
  */
 import { fieldOf } from "#harness/objects/demand.ts"
 import type { Random } from "#harness/generate/directed/random.ts"
-import type { Aim, Candidate } from "#harness/search/guided/aim.ts"
+import { type Aim, type Candidate, type Shown, shownBy } from "#harness/search/guided/aim.ts"
 import { spaced, withoutLastWait } from "#harness/search/incidents/responses.ts"
 import type { Scene, Scenes } from "#harness/search/incidents/scene.ts"
 import { actions, faultNames, type Steps } from "#harness/search/recipes/actions.ts"
@@ -28,14 +28,16 @@ interface Offer {
 const recipes_min = 16
 const recipesWithoutPremise_min = 40
 
+/** The name of the happening that has an incident's steps. */
+export const incidentName = "incident"
+
 const replicas_max = 16 // ASSUMED: more pods make each incident slow.
 
-const offerOf = (recipe: Recipe, finished: Finished | undefined, { property: { id } }: Aim): Offer => {
-  const { values = [] } = finished?.reads?.[id] ?? {}
-  const present = values.filter((value) => !/=(absent|0 items)$/.test(value))
+const offerOf = (recipe: Recipe, shown: Shown | undefined): Offer => {
+  const present = (shown?.reads?.values ?? []).filter((value) => !/=(absent|0 items)$/.test(value))
   return {
     recipe,
-    meetsPremise: (finished?.cases[id]?.premises ?? 0) > 0,
+    meetsPremise: shown?.meetsPremise ?? false,
     fields: new Set(present.map((value) => value.split("=")[0]!))
   }
 }
@@ -50,14 +52,14 @@ export interface RecipeTools {
   readonly candidateOf: (recipe: Recipe) => Candidate
 }
 
-const sceneOf = (recipe: Recipe, { candidateOf, generator, numbers }: RecipeTools, random: Random): Scene => {
+export const sceneOf = (recipe: Recipe, { candidateOf, generator, numbers }: RecipeTools, random: Random): Scene => {
   const { features, happenings: needed, kind, nodes, zones } = recipe
   const alone = { ...recipe, happenings: [] }
   const firstStep = scenarioOf(alone).steps.length
   const stepsOf = (happenings: ReadonlyArray<Happening>): Steps =>
     scenarioOf({ ...recipe, happenings }).steps.slice(firstStep)
   const withIncident = (base: Recipe, steps: Steps): Candidate =>
-    candidateOf({ ...base, happenings: [{ type: "action", name: "incident", steps }] })
+    candidateOf({ ...base, happenings: [{ type: "action", name: incidentName, steps }] })
   const manifests = manifestsOf(kind, features)
   const replicas = Number(fieldOf(manifests.at(-1), "spec.replicas") ?? 1)
   const beyondBounds = numbers.filter((bound) => bound < replicas_max).map((bound) => bound + 1)
@@ -130,9 +132,10 @@ export class PlainScenes implements Scenes {
     return 40 * (this.#withPremise || index) ** 2 // ASSUMED: each scene gets more runs than the one before.
   }
 
-  /** Receives each recipe that the search has played, other than incidents. */
-  offer(recipe: Recipe, finished: Finished): void {
-    this.#offers.push(offerOf(recipe, finished, this.#aim))
+  /** Receives each recipe that the search has played. One with an incident or a condition makes no scene. */
+  offer(recipe: Recipe, shown: Shown): void {
+    const hasIncident = recipe.happenings.some((one) => one.type === "action" && one.name === incidentName)
+    if (!hasIncident && recipe.conditions === undefined) this.#offers.push(offerOf(recipe, shown))
   }
 
   next(random: Random): Scene | Candidate | undefined {
@@ -167,7 +170,7 @@ export class PlainScenes implements Scenes {
     if (making.asked === recipes.length) return undefined
     const index = making.asked++
     const onResult = (finished: Finished | undefined): boolean => {
-      results.set(index, isAsGood(offerOf(recipes[index]!, finished, this.#aim)))
+      results.set(index, isAsGood(offerOf(recipes[index]!, finished && shownBy(finished, this.#aim))))
       return false
     }
     return { ...this.#tools.candidateOf(recipes[index]!), owner: { aim: this.#aim, onResult } }

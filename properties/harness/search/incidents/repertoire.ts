@@ -8,7 +8,7 @@ import type { Incident, Move } from "#harness/search/incidents/incident.ts"
 import { asResponse, type Response, responsesIn } from "#harness/search/incidents/responses.ts"
 import { namesNode, namesPods, type Scene } from "#harness/search/incidents/scene.ts"
 import type { Interests } from "#harness/search/recipes/interests.ts"
-import type { Request } from "#harness/search/trial.ts"
+import type { Request } from "#harness/search/recipes/conditions.ts"
 
 export interface ScoredMove extends Move {
   readonly score: number

@@ -4,9 +4,10 @@
  */
 import type { Disturbance } from "#model/events/assumptions.ts"
 import { Random } from "#harness/generate/directed/random.ts"
-import { kubelet, type LastingFault, manager, scheduler } from "#harness/search/incidents/faults.ts"
+import type { LastingFault } from "#harness/search/incidents/faults.ts"
 import { fewerReplicas, moreReplicas, type Scene } from "#harness/search/incidents/scene.ts"
 import { type Actions, actions, faultNames, type Steps } from "#harness/search/recipes/actions.ts"
+import { kubelet, manager, scheduler } from "#harness/search/recipes/conditions.ts"
 import { type Entry, entry, type Fields, scalable, web } from "#harness/search/recipes/feature.ts"
 import type { Interests } from "#harness/search/recipes/interests.ts"
 

@@ -8,9 +8,6 @@ import { isInRelease } from "#properties/framework/property/known-defect.ts"
 import { needsOf } from "#properties/framework/required-events.ts"
 import type { Broken } from "#harness/checks/violation.ts"
 import { BadInput } from "#harness/files/bad-input.ts"
-import { packageFile } from "#harness/package-files.ts"
-import { run } from "#harness/run.ts"
-import { inputOfFile } from "#harness/search/known-defects/defect-input.ts"
 import { isRecorded, readRecording, type Recording } from "#harness/search/known-defects/recording.ts"
 import { violationsIn } from "#harness/search/known-defects/violations.ts"
 import { allFeatures, allRecorded, type Recorded } from "#harness/search/known-defects/recorded.ts"
@@ -39,8 +36,6 @@ export interface Refutation {
   readonly witnesses: ReadonlyArray<Witness>
   /** Those that the user accepts. */
   readonly waived: ReadonlyArray<Witness>
-  /** True if the simulator may violate the property too. The search can then give a smaller counterexample. */
-  readonly isSimulated: boolean
 }
 
 export interface CheckedRecordings {
@@ -57,34 +52,29 @@ export interface CheckedRecordings {
   readonly skipped: ReadonlyArray<Property>
 }
 
-/** ASSUMED: few defects have the same symptom. What more recordings show is ordinary behaviour. */
-const defectsOfSymptom_max = 2
-
 export const waives = (names: ReadonlyArray<string>, { defect, name }: Recorded): boolean =>
   names.includes(name) || (defect === undefined && names.includes(allFeatures))
 
 const isCheckable = (property: Property): boolean => property.isOurs !== true && needsOf(property).every(isRecorded)
 
-const mayViolateSimulated = ({ isSimulated, scenario }: Recorded, property: Property): boolean =>
-  isSimulated || run(inputOfFile(packageFile(scenario)), { properties: [property] }).broken?.id === property.id
-
 const refutationOf = (property: Property, all: ReadonlyArray<Witness>, waived: ReadonlyArray<string>): Refutation => {
   const sizeOf = ({ broken, recording }: Witness): number => broken.line?.seq ?? recording.lines.length
   const isWaived = ({ shown }: Witness): boolean => waives(waived, shown)
   const open = all.filter((witness) => !isWaived(witness)).toSorted((a, b) => sizeOf(a) - sizeOf(b))
-  const isSimulated =
-    open.length > defectsOfSymptom_max || open.some(({ shown }) => mayViolateSimulated(shown, property))
-  return { property, witnesses: open, waived: all.filter(isWaived), isSimulated }
+  return { property, witnesses: open, waived: all.filter(isWaived) }
 }
 
 /** Throws BadInput. */
-export const checkRecordings = (task: RecordingsTask): CheckedRecordings => {
-  const { kubernetes = defaultRelease, waived } = task
+export const refuseUnknownWaivers = (waived: ReadonlyArray<string>): void => {
   const unknown = waived.find((name) => !allRecorded.some((one) => waives([name], one)))
   if (unknown !== undefined) {
     const cause = "no known defect or recorded feature has this name; `plimsoll spec` lists the defects in defects.html"
     throw new BadInput({ message: `--waive ${unknown}: ${cause}` })
   }
+}
+
+export const checkRecordings = (task: RecordingsTask): CheckedRecordings => {
+  const { kubernetes = defaultRelease, waived } = task
   const wanted = task.properties.filter(({ kind }) => kind !== "sometimes")
   const properties = wanted.filter(isCheckable)
   const all: Array<Witness> = []

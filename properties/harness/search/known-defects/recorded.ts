@@ -4,7 +4,7 @@ import { knownDefects } from "#properties/known-defects.ts"
 import type { KnownDefect } from "#properties/framework/property/known-defect.ts"
 import { recordedDeviations } from "#harness/search/known-defects/deviations.ts"
 
-export interface Recorded extends Pick<KnownDefect, "isSimulated" | "name" | "says" | "scenario"> {
+export interface Recorded extends Pick<KnownDefect, "name" | "says" | "scenario"> {
   /** Absent for a feature. */
   readonly defect?: KnownDefect
 }
@@ -17,7 +17,7 @@ const ofFields = Array.from(Map.groupBy(allGaps, ({ recording }) => recording)).
 )
 
 export const recordedFeatures: ReadonlyArray<Recorded> = [...ofFields, ...Object.entries(recordedDeviations)].map(
-  ([name, says]) => ({ name, says, scenario: `examples/unsimulated/${name}.scenario.yaml`, isSimulated: false })
+  ([name, says]) => ({ name, says, scenario: `examples/unsimulated/${name}.scenario.yaml` })
 )
 
 export const allRecorded: ReadonlyArray<Recorded> = [

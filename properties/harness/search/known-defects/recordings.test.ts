@@ -101,7 +101,7 @@ describe("check --properties", () => {
       "--only",
       "belief.generation-is-not-ahead"
     )
-    expect([status, json.runs, json.report.findings.length]).toEqual([1, 0, 2])
+    expect([status, json.runs, json.report.findings.length]).toEqual([1, 1, 2])
     expect(json.recordings.violations).toContainEqual({
       property: "belief.one-attachment",
       defect: "failed-attach-ignored",

@@ -20,6 +20,7 @@ import {
   type CheckedRecordings,
   checkRecordings,
   type Refutation,
+  refuseUnknownWaivers,
   type Witness,
   waives
 } from "#harness/search/known-defects/check.ts"
@@ -71,12 +72,10 @@ const defectRows = (defect: KnownDefect, { recording }: Witness): ReadonlyArray<
 }
 
 /** A recording also has behaviour that is not its defect's. */
-const doubtOf = ({ isSimulated, witnesses: [first, ...others] }: Refutation): string | undefined => {
-  const { defect } = first!.shown
-  const suspect = defect === undefined ? "the feature" : "the defect"
-  if (others.length > 0) return `${suspect} may not be the cause: the recordings of ${namesOf(others)} violate it too`
-  const isWithout = isSimulated && defect?.isSimulated === false
-  return isWithout ? "the defect is not the cause: the simulator lacks it, and violates the property too" : undefined
+const doubtOf = ({ witnesses: [first, ...others] }: Refutation): string | undefined => {
+  const suspect = first!.shown.defect === undefined ? "the feature" : "the defect"
+  if (others.length === 0) return undefined
+  return `${suspect} may not be the cause: the recordings of ${namesOf(others)} violate it too`
 }
 
 /** The trace has no input, because a recording lacks the requests that a replay would need. */
@@ -106,7 +105,7 @@ const findingIn = (refutation: Refutation, task: RecordingsTask, context: ModeCo
       ...listed("Assume", excludingLines(disturbancesIn(recording.lines), refutation.property.assume))
     ],
     scenario: scenarioOf(shown),
-    replay: commandText(["check"], { properties: module, only: [broken.id], kubernetes, waive: task.waived })
+    replay: commandText(["check"], { properties: module, only: [broken.id], runs: 0, kubernetes, waive: task.waived })
   }
 }
 
@@ -142,18 +141,18 @@ const jsonOf = ({ count, on, refutations, skipped }: CheckedRecordings): object 
   )
 })
 
-/** A counterexample of the search is shrunk, so it takes the place of a recording. */
-const withRecordings = (
-  report: Report,
-  checked: CheckedRecordings,
-  task: RecordingsTask,
-  context: ModeContext
-): Report => {
+/** A counterexample of the search is shrunk and mostly has an everyday cause, so its property needs no recording. */
+const withRecordings = (report: Report, task: RecordingsTask, context: ModeContext): Report => {
+  const properties = task.properties.filter(({ id }) => !report.findings.some(({ property }) => property === id))
+  if (properties.length === 0) return report
+  const checked = checkRecordings({ ...task, properties })
   const { exceptions, refutations } = checked
-  const isNews = ({ property, witnesses }: Refutation): boolean =>
-    witnesses.length > 0 && !report.findings.some((finding) => finding.property === property.id)
+  const isNews = ({ witnesses }: Refutation): boolean => witnesses.length > 0
   const waived = refutations.flatMap((refutation) => refutation.waived)
-  const unused = task.waived.filter((name) => !waived.some(({ shown }) => waives([name], shown)))
+  // The recordings have not been checked for a property that the search has refuted.
+  const unused = (properties.length < task.properties.length ? [] : task.waived).filter(
+    (name) => !waived.some(({ shown }) => waives([name], shown))
+  )
   const thrown = exceptions.map(
     ({ broken, shown }) =>
       `${broken.thrownBy} threw an exception on the recording of ${shown.name}: ${broken.found.split("\n")[0]}`
@@ -178,10 +177,6 @@ const withRecordings = (
 
 /** Throws BadInput. */
 export const onRecordings = (task: RecordingsTask): RecordedDefects => {
-  const checked = checkRecordings(task)
-  const refuted = checked.refutations.filter(({ isSimulated, witnesses }) => !isSimulated && witnesses.length > 0)
-  return {
-    refuted: refuted.map(({ property }) => property.id),
-    addTo: (report, context) => withRecordings(report, checked, task, context)
-  }
+  refuseUnknownWaivers(task.waived)
+  return (report, context) => withRecordings(report, task, context)
 }

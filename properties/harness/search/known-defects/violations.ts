@@ -1,10 +1,15 @@
 /** Checks a user's properties on the events of one recording, in the same way as during a run. */
+import type { Line } from "#model/events.ts"
+import type { ApiObject } from "#model/kinds.ts"
+import { History, isChange } from "#properties/framework/history.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { callbacksOf, observed, type Observer } from "#properties/framework/property/observation.ts"
 import { allowsAll, disturbancesIn } from "#harness/checks/users/assumptions.ts"
+import { withReportedCounts } from "#harness/checks/user-view.ts"
 import type { Broken } from "#harness/checks/violation.ts"
 import { Checker } from "#harness/run/checker.ts"
 import { omittedField, omittedResources, type Recording } from "#harness/search/known-defects/recording.ts"
+import { screenFor } from "#harness/search/stored/screen.ts"
 import { UsersChecks } from "#harness/recordings/simulated-run.ts"
 
 const firstViolation = (
@@ -59,11 +64,30 @@ const allViolations = (recording: Recording, properties: ReadonlyArray<Property>
   return readsOmitted(recording, violated) ? others : [broken, ...others]
 }
 
+const withCounts = (line: Line): Line => {
+  const { event } = line
+  if (!isChange(event)) return line
+  const previous = event.type === "object.updated" && { previous: withReportedCounts(event.previous as ApiObject) }
+  return { ...line, event: { ...event, object: withReportedCounts(event.object as ApiObject), ...previous } } as Line
+}
+
+/** Screening costs a small part of the whole check, and finds every violation that the whole check does. */
+const suspectedIn = (
+  { end_ms, lines: given }: Recording,
+  properties: ReadonlyArray<Property>
+): ReadonlyArray<Property> => {
+  const history = new History()
+  const screens = properties.map((property) => screenFor(property, history))
+  const lines = properties.length === 0 ? [] : given.map(withCounts)
+  for (const line of lines) history.onEvent(line)
+  return properties.filter((_, index) => screens[index]!({ lines, history, end_ms }).suspicion !== undefined)
+}
+
 /** The first violation or exception of each property whose assumptions the whole recording keeps. */
 export const violationsIn = (recording: Recording, properties: ReadonlyArray<Property>): ReadonlyArray<Broken> => {
   const disturbances = disturbancesIn(recording.lines)
   // A run that was ended early cannot show that something never happens.
   const isJudged = ({ assume, kind }: Property): boolean =>
     allowsAll(assume, disturbances) && (kind !== "eventually" || !recording.isCut)
-  return allViolations(recording, properties.filter(isJudged))
+  return allViolations(recording, suspectedIn(recording, properties.filter(isJudged)))
 }

@@ -28,6 +28,7 @@ export type Actions = Readonly<Record<string, Entry<Steps>>>
 
 const workload = (kind: WorkloadKind): string => `${kind.toLowerCase()}/${web}`
 const somePod = `pod/${web}*`
+const someClaim = "persistentvolumeclaim/data*"
 const someNode = oneOf("node-a1", "node-a1", "node-b1")
 const nodeTarget = someNode.map((name) => `node/${name}`)
 
@@ -38,6 +39,17 @@ const setImage = (kind: WorkloadKind, image: string): Fields => ({
   setImage: { target: workload(kind), container: "main", image }
 })
 
+/** With two or three nodes, some node has more pods than another at one of the two sizes. */
+const unevenSizes = [
+  [5, 2],
+  [5, 3],
+  [4, 1],
+  [7, 4]
+]
+const scaleTo =
+  (kind: WorkloadKind) =>
+  (replicas: number): Steps => [{ scale: { target: workload(kind), replicas } }, wait("15s")]
+
 const controllers = workloadKinds.filter((kind) => kind !== "Pod")
 /** Much that users do not expect happens only while a pod terminates. */
 const stopsPods = { goesWith: ["slowStop"] }
@@ -47,10 +59,14 @@ const deletes = { ...stopsPods, causes: "deleted deletionTimestamp" }
 const workloadActions: Actions = {
   wait: entry([wait("70s", "3m")]),
   outlastEvents: entry([wait("65m")], { onlyFor: "events", causes: "events deleted" }),
-  scale: entry((kind) => [{ scale: { target: workload(kind), replicas: oneOf(1, 3, 5) } }, reaction], {
+  scale: entry((kind) => [{ scale: { target: workload(kind), replicas: oneOf(1, 2, 3, 5) } }, reaction], {
     ...stopsPods,
     kinds: scalable,
     weight: 2
+  }),
+  scaleUpAndDown: entry((kind) => oneOf(...unevenSizes.map((sizes) => sizes.flatMap(scaleTo(kind)))), {
+    ...stopsPods,
+    kinds: scalable
   }),
   scaleToZero: entry((kind) => [{ scale: { target: workload(kind), replicas: 0 } }, reaction], { kinds: scalable }),
   rollOut: entry((kind) => [setImage(kind, "web:2"), reaction], { ...ofRolling, kinds: [...rolling, "ReplicaSet"] }),
@@ -86,19 +102,20 @@ const workloadActions: Actions = {
   deleteReplicaSet: entry([{ delete: `replicaset/${web}*` }, reaction], { kinds: ["Deployment"] }),
   deleteJob: entry([{ delete: `job/${web}*` }, reaction], { kinds: ["CronJob"] }),
   deleteNamespace: entry([{ delete: "namespace/team" }, reaction], { needs: ["ownNamespace"], causes: "Terminating" }),
-  deleteClaim: entry([{ delete: "persistentvolumeclaim/data*" }, reaction], { ...deletes, needs: ["claim"] }),
+  deleteClaim: entry([{ delete: someClaim }, reaction], { ...deletes, needs: ["claim"] }),
+  removeClaimFinalizers: entry(
+    [{ delete: someClaim }, patch(someClaim, { metadata: { finalizers: null } }), reaction],
+    { needs: ["claim"], causes: "finalizers Released" }
+  ),
   deleteVolume: entry([{ delete: "persistentvolume/*" }, reaction], { needs: ["claim"] }),
-  releaseVolume: entry((kind) => [{ delete: workload(kind) }, { delete: "persistentvolumeclaim/data*" }, reaction], {
+  releaseVolume: entry((kind) => [{ delete: workload(kind) }, { delete: someClaim }, reaction], {
     needs: ["claim"],
     causes: "Released persistentvolumes"
   }),
-  expandClaim: entry(
-    [patch("persistentvolumeclaim/data*", { spec: { resources: { requests: { storage: "2Gi" } } } }), reaction],
-    {
-      needs: ["claim"],
-      causes: "capacity"
-    }
-  ),
+  expandClaim: entry([patch(someClaim, { spec: { resources: { requests: { storage: "2Gi" } } } }), reaction], {
+    needs: ["claim"],
+    causes: "capacity"
+  }),
   modifyClaim: entry(
     [
       patch("persistentvolumeclaim/data", { spec: { volumeAttributesClassName: oneOf("silver", "silver", "absent") } }),
@@ -133,11 +150,18 @@ const resize = (requests: unknown): Fields => ({
   }
 })
 
+const deletionCost = "controller.kubernetes.io/pod-deletion-cost"
+
 const podActions: Actions = {
   deletePod: entry([{ delete: somePod }, reaction], deletes),
+  deleteSecondPod: entry([{ delete: `pod/${web}-1` }, reaction], { ...deletes, kinds: ["StatefulSet"] }),
   deleteAllPods: entry([{ restartAll: {} }, reaction], { ...deletes, kinds: controllers, weight: 4 }),
   forceDeletePod: entry([{ delete: { target: somePod, force: true } }, reaction], deletes),
   holdPod: entry([patch(somePod, { metadata: { finalizers: [finalizer] } }), { delete: somePod }, reaction], deletes),
+  setDeletionCost: entry(
+    [patch(somePod, { metadata: { annotations: { [deletionCost]: oneOf("-100", "100") } } }), wait("2s")],
+    { kinds: ["Deployment", "ReplicaSet"], causes: "annotations" }
+  ),
   relabelPod: entry([patch(somePod, { metadata: { labels: { app: "debug" } } }), reaction], {
     causes: "ownerReferences"
   }),
@@ -150,6 +174,12 @@ const podActions: Actions = {
     causes: "resources requests allocatedResources allocatable PodResizePending PodResizeInProgress Deferred"
   }),
   strayPod: entry([{ apply: pod("stray", { labels: webLabels }) }, reaction], { causes: "ownerReferences" }),
+  // The creation passes admission, and then fails.
+  takenName: entry([{ apply: pod(`${web}-0`, { labels: webLabels }) }, reaction], {
+    kinds: ["StatefulSet"],
+    goesWith: ["quota"],
+    causes: "resourcequotas used"
+  }),
   newPods: entry([{ apply: ["new-a", "new-b", "new-c"].map((name) => pod(name, {})) }, reaction], {
     causes: "nodeName PodScheduled"
   }),
@@ -267,6 +297,22 @@ const faults: Actions = {
       12
     )
   ),
+  // The API server has admitted each of these requests when its write to etcd fails.
+  failingStore: entry(
+    lasting(
+      "inject",
+      {
+        type: "request.fail",
+        process: "api-server/0",
+        resource: oneOf("pods", "pods", "services", "persistentvolumeclaims"),
+        verb: "create",
+        nth: 1,
+        outcome: oneOf("error", "timeout")
+      },
+      20
+    ),
+    { goesWith: ["quota"], causes: "resourcequotas used ipaddresses" }
+  ),
   clockJump: entry(
     [
       inject("clock.jump", { machine: oneOf("cp-0", "cp-0", "node-a1"), by_ms: oneOf(90_000, 600_000, -90_000) }),
@@ -284,19 +330,19 @@ export const faultNames: ReadonlySet<string> = new Set(Object.keys(faults))
 
 /** By the name that an assumption gives them. A test compares this table with the traces of the actions. */
 const actionsThatDo: Readonly<Partial<Record<Disturbance, string>>> = {
-  scale: "scale scaleToZero",
+  scale: "scale scaleUpAndDown scaleToZero",
   rollout: "rollOut restart brokenRollout rollBack",
   edit: "changeParallelism expandClaim modifyClaim changePodImage relabelPod holdPod",
   "write-owned":
     "changeParallelism deleteReplicaSet deleteJob deleteDeviceClaim deleteSlice holdPod relabelPod changePodImage " +
-    "resizePod",
+    "resizePod setDeletionCost takenName",
   "delete-object": "delete deleteInForeground orphan releaseVolume deleteAttributesClass",
-  "delete-pod": "deletePod deleteAllPods forceDeletePod holdPod",
+  "delete-pod": "deletePod deleteSecondPod deleteAllPods forceDeletePod holdPod",
   "delete-namespace": "deleteNamespace",
-  "delete-volume": "deleteClaim deleteVolume releaseVolume",
+  "delete-volume": "deleteClaim removeClaimFinalizers deleteVolume releaseVolume",
   "delete-node": "deleteNode",
   "force-delete": "forceDeletePod",
-  finalizer: "holdPod",
+  finalizer: "holdPod removeClaimFinalizers",
   orphan: "orphan",
   drain: "cordon drain",
   "edit-node": "taint outOfService unlabelNode addExtendedResource",
@@ -312,7 +358,7 @@ const actionsThatDo: Readonly<Partial<Record<Disturbance, string>>> = {
   crash: "crash",
   pause: "pause",
   "stale-cache": "staleCache",
-  "failed-request": "failingRequests",
+  "failed-request": "failingRequests failingStore",
   "clock-jump": "clockJump",
   other: "failDevice"
 }

@@ -44,6 +44,8 @@ export interface Fragment {
   readonly container?: Fields
   /** Further objects. */
   readonly objects?: ReadonlyArray<Fields>
+  /** By the target of a manifest, such as "service/web": a merge patch of what the other parts give it. */
+  readonly patches?: Readonly<Record<string, Fields>>
   /** The group of nodes in the cluster's description. */
   readonly nodes?: Fields
   /** Further fields of that description. */

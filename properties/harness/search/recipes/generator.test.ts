@@ -37,7 +37,7 @@ const propertyWith = (declaration) =>
   identified(always({ id: "any", says: "", each: "pods", check: () => true, ...declaration }))
 
 const recipesFor = (property, count) => {
-  const generator = new RecipeGenerator(new Interests(property), () => [])
+  const generator = new RecipeGenerator(new Interests(property))
   return Array.from({ length: count }, (_, index) => {
     const own = new Random(1, `recipe ${index}`)
     return generator.vary(generator.generate(own), own)
@@ -51,9 +51,11 @@ describe("the tables", () => {
       const [kind] = action.kinds ?? ["Deployment"]
       const steps = random.sample(action.values(kind)).map((step) => ("advance" in step ? { advance: "2s" } : step))
       const start = kind === "CronJob" ? "70s" : "20s"
+      // No action scales to four replicas, so each changes the workload.
+      const size = name === "scale" ? { replicas: { spec: { replicas: 4 } } } : {}
       const lines = linesOf({
         kind,
-        features: { ...withNeeds(action, kind), labelled: { nodes: { labels: { disk: "ssd" } } } },
+        features: { ...withNeeds(action, kind), ...size, labelled: { nodes: { labels: { disk: "ssd" } } } },
         start,
         happenings: [{ type: "action", name, steps }]
       })

@@ -13,6 +13,7 @@ import type { Random } from "#harness/generate/directed/random.ts"
 import { Tried } from "#harness/generate/directed/tried.ts"
 import { actions, faultActions, faultNames, nodeActionNames, type Steps } from "#harness/search/recipes/actions.ts"
 import { withOtherAmount } from "#harness/search/recipes/amounts.ts"
+import { conditionsOn } from "#harness/search/recipes/conditions.ts"
 import {
   batch,
   type Entry,
@@ -21,15 +22,16 @@ import {
   type WorkloadKind,
   workloadKinds
 } from "#harness/search/recipes/feature.ts"
+import { featureOfEdit, type FieldEdit, fieldEditsOf } from "#harness/search/recipes/field-edits.ts"
 import { features, type Interests, ownFeatures } from "#harness/search/recipes/interests.ts"
 import { forPeer, peerFeatures } from "#harness/search/recipes/peer-features.ts"
-import { fieldFeature } from "#harness/search/recipes/read-fields.ts"
 import {
   type Fragments,
   type Happening,
   manifestsOf,
   peerKindOf,
   type Recipe,
+  resourcesIn,
   withEdit
 } from "#harness/search/recipes/recipe.ts"
 import { timerStarts, timerUpdates } from "#harness/search/recipes/timers.ts"
@@ -43,6 +45,10 @@ const edits_max = 3
 const plainShare = 0.3
 /** An entry with the interest 1 is chosen about this many times as often as one with 0. */
 const interestWeight = 12
+/** These weigh the edits of a field, most of which the API server refuses. */
+const readFieldWeight = 100
+const presentFieldWeight = 6
+const fieldTries_max = 8
 /** A new recipe has each such feature with this probability. */
 const interestShare_max = 0.7
 
@@ -63,7 +69,7 @@ const fullInterest = 1
 
 type Table<Value> = Readonly<Record<string, Entry<Value>>>
 
-const appliesTo = ({ kinds }: Entry<unknown>, kind: WorkloadKind): boolean => kinds?.includes(kind) !== false
+export const appliesTo = ({ kinds }: Entry<unknown>, kind: WorkloadKind): boolean => kinds?.includes(kind) !== false
 
 const clusterFor = (random: Random): Pick<Recipe, "nodes" | "zones"> => {
   const nodes = random.pick([1, 2, 2, 2, 3, 3])
@@ -72,6 +78,16 @@ const clusterFor = (random: Random): Pick<Recipe, "nodes" | "zones"> => {
 
 const startFor = (kind: WorkloadKind, random: Random): string =>
   kind === "CronJob" ? random.pick(["65s", "130s", "190s"]) : random.pick(["20s", "20s", "20s", "10s", "45s", "1s"])
+
+/** A workload without features, to which nothing happens. */
+export const emptyRecipe = (kind: WorkloadKind, random: Random): Recipe => ({
+  seed: 1 + random.below(1_000),
+  ...clusterFor(random),
+  kind,
+  features: {},
+  start: startFor(kind, random),
+  happenings: []
+})
 
 type Action = Extract<Happening, { readonly type: "action" }>
 
@@ -97,13 +113,10 @@ const undoing = (edit: Edit, recipe: Recipe): Edit => ({
 
 export class RecipeGenerator {
   readonly #interests: Interests
-  /** The fields that the property has read so far. */
-  readonly #fieldsRead: () => Iterable<string>
   readonly #tried = new Tried()
 
-  constructor(interests: Interests, fieldsRead: () => Iterable<string>) {
+  constructor(interests: Interests) {
     this.#interests = interests
-    this.#fieldsRead = fieldsRead
   }
 
   generate(random: Random): Recipe {
@@ -162,16 +175,15 @@ export class RecipeGenerator {
     ].map((edited) => ({ type: "edit", features: edited }))
   }
 
+  /** Adds the action with the features that it needs. */
+  withAction(given: Recipe, name: string, random: Random): Recipe {
+    const recipe = this.#withNeeds(given, actions[name]!, random)
+    return { ...recipe, happenings: [...recipe.happenings, this.#action(name, recipe.kind, random)] }
+  }
+
   #generated(random: Random): Recipe {
     const kind = this.#kind(random)
-    let recipe: Recipe = {
-      seed: 1 + random.below(1_000),
-      ...clusterFor(random),
-      kind,
-      features: {},
-      start: startFor(kind, random),
-      happenings: []
-    }
+    let recipe = emptyRecipe(kind, random)
     // A Job's pods otherwise end before anything happens to them.
     if (batch.includes(kind) && random.chance(0.6)) recipe = this.#withFeature(recipe, "runTime", random)
     if (random.chance(this.#interests.hasMetPremise ? plainShare : 2 * plainShare))
@@ -199,8 +211,20 @@ export class RecipeGenerator {
     for (let count = 1 + random.below(2); count > 0; count--) {
       recipe = this.#withFeature(recipe, mostWanted(features), random)
     }
-    const name = mostWanted(actions)
-    return { ...this.#withNeeds(recipe, actions[name]!, random), happenings: [this.#action(name, kind, random)] }
+    return this.withAction(recipe, mostWanted(actions), random)
+  }
+
+  /** Gives the recipe conditions on one or two of its resources. Those that the property needs are the most likely. */
+  withConditions(given: Recipe, random: Random): Recipe {
+    const isIdle = given.happenings.length === 0 || random.chance(0.3)
+    const recipe = isIdle ? this.#withHappening(given, random) : given
+    const allows = (name: Disturbance): boolean => this.#interests.allows({ does: [name] })
+    // Nearly every component decides by pods.
+    const weightOf = (resource: string): number =>
+      (this.#interests.resources.has(resource) ? interestWeight : 1) * (resource === "pods" ? 3 : 1)
+    const resources = Array.from({ length: 1 + random.below(2) }, () => random.weighted(resourcesIn(recipe), weightOf))
+    const conditions = [...new Set(resources)].flatMap((resource) => conditionsOn(resource, allows, random))
+    return { ...recipe, seed: 1 + random.below(1_000), conditions }
   }
 
   /** Joins the recipe with further features and happenings. */
@@ -356,8 +380,22 @@ export class RecipeGenerator {
     return { ...recipe, features: { ...recipe.features, ...this.#fieldFeature(recipe, random) } }
   }
 
+  /** The fields that the property reads are the most likely, and then those that the manifests have. */
   #fieldFeature({ features: own, kind }: Recipe, random: Random): Fragments | undefined {
-    return fieldFeature(this.#fieldsRead(), manifestsOf(kind, own), random)
+    const weights = new Map<FieldEdit, number>()
+    for (const edit of manifestsOf(kind, own).flatMap(fieldEditsOf)) {
+      const ofInterest = this.#interests.has(edit.path.at(-1)!) ? readFieldWeight : 1
+      weights.set(edit, ofInterest * (edit.change === "set" ? 1 : presentFieldWeight))
+    }
+    const edits = [...weights.keys()]
+    for (let tries = 0; tries < fieldTries_max; tries++) {
+      const feature = featureOfEdit(
+        random.weighted(edits, (edit) => weights.get(edit)!),
+        random
+      )
+      if (feature !== undefined) return feature
+    }
+    return undefined
   }
 
   /** Keeps the features that any workload can have, and does the same actions if the new kind allows them. */

@@ -10,14 +10,21 @@ import {
   oneOf,
   priorityClass,
   scalable,
+  taintKey,
   web,
-  webLabels
+  webLabels,
+  type WorkloadKind
 } from "#harness/search/recipes/feature.ts"
 import { claimSpec, dataMount } from "#harness/search/recipes/workload-features.ts"
 import { accountNameKey, tokenType } from "#model/objects/secret.ts"
+import { driver } from "#model/objects/volume-constants.ts"
 
 const selector = { matchLabels: webLabels }
 const ports = [{ port: 80, targetPort: 8080 }]
+const namedPorts = [
+  { name: "web", port: 80, targetPort: 8080 },
+  { name: "metrics", port: 9090 }
+]
 const endpoints = { causes: "endpointslices endpoints serving" }
 
 const service = (spec: Fields, name: string = web): Fields =>
@@ -26,6 +33,7 @@ const service = (spec: Fields, name: string = web): Fields =>
 const serviceFeatures: Features = {
   service: entry({ objects: [service({})] }, endpoints),
   headless: entry({ objects: [service({ clusterIP: "None" })] }, endpoints),
+  twoPorts: entry({ objects: [service({ ports: namedPorts })] }, endpoints),
   unreadyAddresses: entry({ objects: [service({ publishNotReadyAddresses: true })] }, endpoints),
   exposed: entry(
     {
@@ -60,8 +68,12 @@ const serviceFeatures: Features = {
 const budget = (name: string): Fields =>
   object("policy/v1", "PodDisruptionBudget", name, {
     spec: oneOf<Fields>(
-      { selector, minAvailable: oneOf<unknown>(1, 2, "100%") },
-      { selector, maxUnavailable: oneOf(0, 1), unhealthyPodEvictionPolicy: oneOf(undefined, "AlwaysAllow") }
+      { selector, minAvailable: oneOf<unknown>(1, 1, 2, "50%", "100%") },
+      {
+        selector,
+        maxUnavailable: oneOf<unknown>(0, 1, 1, "10%"),
+        unhealthyPodEvictionPolicy: oneOf(undefined, "AlwaysAllow")
+      }
     )
   })
 
@@ -84,6 +96,19 @@ const daemonSet = object("apps/v1", "DaemonSet", "agent", {
   }
 })
 
+const autoscaler = (kind: WorkloadKind, spec: Fields): Fields =>
+  object("autoscaling/v2", "HorizontalPodAutoscaler", web, {
+    spec: {
+      scaleTargetRef: { apiVersion: apiVersionOf(kind), kind, name: web },
+      behavior: oneOf(undefined, { scaleDown: { stabilizationWindowSeconds: 0 } }),
+      ...spec
+    }
+  })
+const memoryMetric = {
+  type: "Resource",
+  resource: { name: "memory", target: { type: "Utilization", averageUtilization: 80 } }
+}
+
 const tokenMetadata = { name: "token", annotations: { [accountNameKey]: "builder" } }
 
 const policyFeatures: Features = {
@@ -101,6 +126,19 @@ const policyFeatures: Features = {
     },
     { causes: "priority" }
   ),
+  runtimeClass: entry(
+    {
+      pod: { runtimeClassName: "sandbox" },
+      objects: [
+        object("node.k8s.io/v1", "RuntimeClass", "sandbox", {
+          handler: "runsc",
+          overhead: oneOf(undefined, { podFixed: { cpu: "250m" } }),
+          scheduling: oneOf(undefined, { tolerations: [{ key: taintKey, operator: "Exists" }] })
+        })
+      ]
+    },
+    { goesWith: ["taintedNodes"] }
+  ),
   token: entry(
     {
       objects: [
@@ -113,19 +151,17 @@ const policyFeatures: Features = {
   critical: entry({ pod: { priorityClassName: "system-node-critical" } }, { causes: "priority" }),
   defaultPriority: entry({ objects: [priorityClass("usual", 10, { globalDefault: true })] }),
   autoscaler: entry(
-    (kind) => ({
-      objects: [
-        object("autoscaling/v2", "HorizontalPodAutoscaler", web, {
-          spec: {
-            scaleTargetRef: { apiVersion: apiVersionOf(kind), kind, name: web },
-            minReplicas: oneOf(1, 2),
-            maxReplicas: oneOf(2, 4),
-            behavior: oneOf(undefined, { scaleDown: { stabilizationWindowSeconds: 0 } })
-          }
-        })
-      ]
-    }),
+    (kind) => ({ objects: [autoscaler(kind, { minReplicas: oneOf(1, 2), maxReplicas: oneOf(2, 4) })] }),
     { kinds: scalable, needs: ["requests"], causes: "desiredReplicas currentReplicas" }
+  ),
+  // Each pod's use is its own, and is a little below or above the target.
+  memoryAutoscaler: entry(
+    (kind) => ({
+      podMetadata: { annotations: { "plimsoll/memory": oneOf("70Mi", "70Mi", "95Mi") } },
+      container: { resources: { requests: { memory: "100Mi" } } },
+      objects: [autoscaler(kind, { minReplicas: 2, maxReplicas: 4, metrics: [memoryMetric] })]
+    }),
+    { kinds: scalable, goesWith: ["minReady"], causes: "desiredReplicas currentReplicas currentMetrics" }
   ),
   daemon: entry({ objects: [daemonSet] }, { weight: 3 }),
   neighbour: entry({ objects: [deployment("other", oneOf(1, 2), {}, { resources: { requests: { cpu: "2" } } })] })
@@ -140,7 +176,7 @@ const claim = (spec: Fields = {}): Fields =>
   object("v1", "PersistentVolumeClaim", "data", { spec: { ...claimSpec, ...spec } })
 const dataDevice = { volumeDevices: [{ name: "data", devicePath: "/dev/data" }] }
 const attributesClass = (name: string): Fields =>
-  object("storage.k8s.io/v1", "VolumeAttributesClass", name, { driverName: "csi.example.com", parameters: { name } })
+  object("storage.k8s.io/v1", "VolumeAttributesClass", name, { driverName: driver, parameters: { name } })
 const reclaimPolicy = oneOf("Retain", "Delete")
 const settings = (kind: string, rest: Fields): Fields =>
   object("v1", kind, "settings", { ...rest, immutable: oneOf(undefined, true) })
@@ -168,7 +204,7 @@ const storageFeatures: Features = {
       objects: [
         object("storage.k8s.io/v1", "StorageClass", "disks", {
           metadata: { annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
-          provisioner: "csi.example.com",
+          provisioner: driver,
           reclaimPolicy,
           volumeBindingMode: oneOf("Immediate", "WaitForFirstConsumer")
         })

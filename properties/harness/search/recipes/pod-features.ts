@@ -22,6 +22,7 @@ const program = (settings: Fields): Fields => ({
 })
 
 const probe = (port: number): Fields => ({ httpGet: { port }, periodSeconds: 5 })
+const failingCommand = { exec: { command: ["sh", "-c", "exit 1"] } }
 const closedPort = 9
 const onlyUsualPort = program({ ports: "8080" })
 
@@ -69,6 +70,10 @@ const containerFeatures: Features = {
     { causes: "deletionTimestamp terminating" }
   ),
   postStart: entry({ container: { lifecycle: { postStart: { sleep: { seconds: 20 } } } } }),
+  failingHook: entry(
+    { container: { lifecycle: oneOf<Fields>({ postStart: failingCommand }, { preStop: failingCommand }) } },
+    { causes: "restartCount PostStartHookError" }
+  ),
   runTime: entry(program({ "run-time": oneOf("15s", "90s", "forever") }), {
     causes: "Running active Succeeded"
   }),
@@ -175,7 +180,7 @@ const preferred = "preferredDuringSchedulingIgnoredDuringExecution"
 const lostNodeTaint = oneOf("node.kubernetes.io/unreachable", "node.kubernetes.io/not-ready")
 
 const placementFeatures: Features = {
-  nodeName: entry({ pod: { nodeName: "node-a1" } }, { kinds: ["Pod"], goesWith: ["tooLarge", "taintedNodes"] }),
+  nodeName: entry({ pod: { nodeName: "node-a1" } }, { kinds: ["Pod", "Job"], goesWith: ["tooLarge", "taintedNodes"] }),
   nodeSelector: entry({ pod: { nodeSelector: nodeLabel }, nodes: { labels: nodeLabel } }),
   nodeAffinity: entry({
     pod: { affinity: { nodeAffinity: { [required]: { nodeSelectorTerms: [hasLabel] } } } },
@@ -225,6 +230,7 @@ const placementFeatures: Features = {
   ),
   fewPodsPerNode: entry({ nodes: { pods: oneOf(1, 2) } }, { causes: "Unschedulable allocatable" }),
   gracefulShutdown: entry({ cluster: { gracefulNodeShutdown: true } }, { causes: "Terminated TerminationByKubelet" }),
+  threeControlPlanes: entry({ cluster: { controlPlane: 3 } }, { onlyFor: "leases", causes: "leases holderIdentity" }),
   nodeAutoscaler: entry({ nodes: { maxCount: 4 } }, { needs: ["antiAffinity"] })
 }
 

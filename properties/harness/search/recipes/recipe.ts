@@ -1,9 +1,12 @@
 /** A recipe is a scenario in the form in which it is varied: a workload, its features, and what then happens. */
+import { mergePatch } from "#impl/api-server/merge-patch.ts"
+import type { Resource } from "#model/kinds.ts"
 import { builtInResourceOf, isNamespaced } from "#model/kinds/catalogue.ts"
 import { equal } from "#model/objects/equality.ts"
 import { isRecord } from "#model/objects/record.ts"
 import { mergeDiff } from "#harness/objects/merge-diff.ts"
 import type { Steps } from "#harness/search/recipes/actions.ts"
+import { type Condition, effectOf_s, underCondition } from "#harness/search/recipes/conditions.ts"
 import {
   apiVersionOf,
   batch,
@@ -37,6 +40,7 @@ export interface Recipe {
   /** The time from the creation of the objects to the first happening. */
   readonly start: string
   readonly happenings: ReadonlyArray<Happening>
+  readonly conditions?: ReadonlyArray<Condition>
 }
 
 /** A scenario, as its file has it. */
@@ -64,7 +68,7 @@ const combined = (first: unknown, second: unknown): unknown => {
     const names = Object.keys({ ...first, ...second })
     return Object.fromEntries(names.map((name) => [name, combined(first[name], second[name])]))
   }
-  if (!Array.isArray(first) || !Array.isArray(second)) return second ?? first
+  if (!Array.isArray(first) || !Array.isArray(second)) return second === undefined ? first : second
   const items = new Map(first.map((item) => [identityOf(item), item]))
   for (const item of second) items.set(identityOf(item), item)
   return [...items.values()]
@@ -95,11 +99,14 @@ const workloadOf = (kind: WorkloadKind, sum: Fragment, name: string): Fields => 
 /** The workload is the last object. */
 export const manifestsOf = (kind: WorkloadKind, features: Fragments): ReadonlyArray<Fields> => {
   const sum = sumOf(features)
-  return [...(sum.objects ?? []), workloadOf(kind, sum, web)]
+  const patched = (manifest: Fields): Fields => mergePatch(manifest, sum.patches?.[targetOf(manifest)] ?? {}) as Fields
+  return [...(sum.objects ?? []), workloadOf(kind, sum, web)].map(patched)
 }
 
-const hasNamespace = ({ apiVersion, kind }: Fields): boolean =>
-  isNamespaced(builtInResourceOf(String(apiVersion), String(kind))!)
+export const resourceOf = ({ apiVersion, kind }: Fields): Resource =>
+  builtInResourceOf(String(apiVersion), String(kind))!
+
+const hasNamespace = (manifest: Fields): boolean => isNamespaced(resourceOf(manifest))
 
 export const peerKindOf = (features: Fragments): WorkloadKind => sumOf(features).peerKind ?? "Deployment"
 
@@ -142,9 +149,8 @@ const creationSteps = ({ features, kind }: Recipe): Steps => {
   return peerOrder === "before" ? [...second, ...gap, main] : [main, ...gap, ...second]
 }
 
-export const scenarioOf = (recipe: Recipe): ScenarioData => {
-  const { features: first, happenings, kind, nodes, preparation = [], seed, start, zones } = recipe
-  const steps: Array<Fields> = [...preparation, ...creationSteps(recipe), { advance: start }]
+const happeningSteps = ({ features: first, happenings, kind }: Recipe): Steps => {
+  const steps: Array<Fields> = []
   let features = first
   for (const happening of happenings) {
     const manifests = manifestsOf(kind, features)
@@ -158,9 +164,43 @@ export const scenarioOf = (recipe: Recipe): ScenarioData => {
       steps.push({ apply: combined(manifests.at(-1), { metadata: { name: happening.name } }) as Fields }, reaction)
     }
   }
-  const { cluster: settings, namespace, nodes: group, peer: second } = sumOf(first)
+  return steps
+}
+
+const allSteps = (recipe: Recipe): Steps => {
+  const { conditions = [], preparation = [], start } = recipe
+  const under = (steps: Steps, isEarly: boolean): Steps =>
+    conditions.filter((one) => one.isEarly === isEarly).reduce(underCondition, steps)
+  const effects = conditions.length === 0 ? [] : [{ advance: `${effectOf_s(conditions)}s` }]
+  const later = under([...happeningSteps(recipe), ...effects], false)
+  return [...preparation, ...under([...creationSteps(recipe), { advance: start }, ...later], true)]
+}
+
+export const scenarioOf = (recipe: Recipe): ScenarioData => {
+  const { features, nodes, seed, zones } = recipe
+  const steps = allSteps(recipe)
+  const { cluster: settings, namespace, nodes: group, peer: second } = sumOf(features)
   const cluster = { zones, ...settings, nodes: [{ count: nodes, cpu: 4, memory: "16Gi", ...second?.nodes, ...group }] }
   // The tables name the second node as it is called in a second zone.
   const named = zones > 1 ? steps : (JSON.parse(JSON.stringify(steps).replaceAll("node-b1", "node-a2")) as Steps)
   return { seed, cluster, ...(namespace !== undefined && { namespace }), steps: named }
+}
+
+/** The resources whose objects the components create for a manifest of this resource. */
+const dependents: Readonly<Record<string, ReadonlyArray<string>>> = {
+  cronjobs: ["jobs"],
+  daemonsets: ["controllerrevisions"],
+  deployments: ["replicasets"],
+  persistentvolumeclaims: ["persistentvolumes", "volumeattachments"],
+  resourceclaimtemplates: ["resourceclaims"],
+  services: ["endpointslices"],
+  statefulsets: ["controllerrevisions"]
+}
+
+/** The resources of the objects that the recipe begins with. */
+export const resourcesIn = ({ features, kind }: Recipe): ReadonlyArray<string> => {
+  const own = manifestsOf(kind, features).map(resourceOf)
+  const ofTemplates = /volumeClaimTemplate/.test(JSON.stringify(features)) ? ["persistentvolumeclaims"] : []
+  const all = ["pods", "nodes", ...own, ...ofTemplates].flatMap((one) => [one, ...(dependents[one] ?? [])])
+  return [...new Set(all)]
 }

@@ -28,7 +28,7 @@ export const claimSpec = {
 export const dataMount = { volumeMounts: [{ name: "data", mountPath: "/data" }] }
 
 const setFeatures: Features = {
-  replicas: entry({ spec: { replicas: oneOf(1, 3, 3, 4) } }, { kinds: scalable }),
+  replicas: entry({ spec: { replicas: oneOf(0, 1, 1, 3, 3, 4, 5) } }, { kinds: scalable }),
   workloadFinalizer: entry(
     { metadata: { finalizers: [finalizer] } },
     { does: ["finalizer"], causes: "deletionTimestamp" }

@@ -1,6 +1,6 @@
 /** Says how much the search has tried for each property. */
 import type { Campaign } from "#harness/search/results.ts"
-import type { PairTotals, PropertyTotals, SearchTotals } from "#harness/search/results/search-totals.ts"
+import type { PairTotals, PropertyTotals, SearchTotals, StoredTotals } from "#harness/search/results/search-totals.ts"
 import { nameOf } from "#harness/search/tally.ts"
 import { count, plural, sumOf } from "#harness/counts.ts"
 import { assumptionFlags } from "#harness/options/assumptions.ts"
@@ -24,6 +24,10 @@ export const isProgressing = (runsSinceGain: number, runs: number): boolean =>
 /** The totals of all shards for one property. */
 export interface Searched {
   readonly id: string
+  /** The counterexamples of the last command that were played again. */
+  readonly retried: number
+  /** Absent if the stored runs were not checked. */
+  readonly stored: StoredTotals | undefined
   readonly runsWithPremise: number
   /** Absent for a built-in property and for a hand-written monitor, whose reads are not observed. */
   readonly distinctCases: number | undefined
@@ -56,6 +60,13 @@ const unchangedIn = (all: ReadonlyArray<PropertyTotals>): ReadonlyArray<string> 
   return [...fields].filter((field) => !all.some(({ changes }) => changes?.[field] === true))
 }
 
+const storedIn = (all: ReadonlyArray<PropertyTotals>): StoredTotals | undefined => {
+  const shards = all.flatMap(({ stored }) => stored ?? [])
+  const total = (key: Exclude<keyof StoredTotals, "lacking">): number => sumOf(shards, (shard) => shard[key])
+  const [runs, runsWithPremise] = [total("runs"), total("runsWithPremise")]
+  return shards[0] && { ...shards[0], runs, runsWithPremise, candidates: total("candidates"), plays: total("plays") }
+}
+
 export const searchedIn = (searches: ReadonlyArray<SearchTotals>): ReadonlyArray<Searched> =>
   [...new Set(searches.flatMap(({ properties }) => Object.keys(properties)))].map((id) => {
     const shards = searches.filter(({ properties }) => Object.hasOwn(properties, id))
@@ -67,6 +78,8 @@ export const searchedIn = (searches: ReadonlyArray<SearchTotals>): ReadonlyArray
     const [decided_ms] = all.flatMap((totals) => totals.decided_ms ?? []).toSorted((a, b) => a - b)
     return {
       id,
+      retried: sumOf(all, ({ retried = 0 }) => retried),
+      stored: storedIn(all),
       runsWithPremise: sumOf(all, ({ runsWithPremise }) => runsWithPremise),
       distinctCases: isObserved ? new Set(all.flatMap(({ cases = [] }) => cases)).size : undefined,
       isProgressing: shards.some(({ properties, runs }) => isProgressing(properties[id]!.runsSinceGain, runs)),
@@ -94,10 +107,20 @@ export const withFailedPremise = (claim: Claim, searched: ReadonlyArray<Searched
 }
 
 const progressText = (searched: Searched): string => {
+  if (searched.runsWithPremise === 0) return "the search found no case"
   if (searched.hasLateProgress) return "the search was still finding new cases"
   return searched.isProgressing
     ? "the search was too short to tell whether there are more"
     : "the search had stopped finding new cases"
+}
+
+const storedText = ({ candidates, lacking, plays, runs, runsWithPremise }: StoredTotals): string => {
+  if (lacking !== undefined) return `not checked on the stored runs, which lack ${lacking}`
+  const played =
+    candidates === 0
+      ? "none was a candidate"
+      : `${count(plays)} of ${plural(candidates, "candidate")} played, without a violation`
+  return `${count(runsWithPremise)} of ${plural(runs, "stored run")} met its premise; ${played}`
 }
 
 const triedText = (searched: Searched): string => {
@@ -106,13 +129,26 @@ const triedText = (searched: Searched): string => {
   return `${plural(runsWithPremise, "run")} met its premise${cases}; ${progressText(searched)}`
 }
 
+const isGuided = (searches: ReadonlyArray<SearchTotals>): boolean => searches.some(({ runs }) => runs > 0)
+
+/** For the line of a verdict *held*: what the search has not tried. */
+export const leftOutOf = (
+  searched: ReadonlyArray<Searched>,
+  searches: ReadonlyArray<SearchTotals>
+): ReadonlyArray<string> => {
+  if (!isGuided(searches)) return ["without the guided search"]
+  const standing = searched.filter(({ decided_ms }) => decided_ms === undefined)
+  const left = Math.max(0, ...standing.map(({ pairs }) => pairs.filter(({ runs }) => runs === 0).length))
+  return left === 0 ? [] : [`${plural(left, "pair")} of a fault and a response not played`]
+}
+
 const unchangedLine = (fields: ReadonlyArray<string>): string => {
   const more = fields.length > unchanged_max ? ` and ${fields.length - unchanged_max} more` : ""
   return `never changed within one object: ${fields.slice(0, unchanged_max).join(", ")}${more}`
 }
 
-const linesOf = (searched: Searched, { summary }: Campaign): string => {
-  const { constantFields, decided_ms, id, pairs, unchangedFields } = searched
+const linesOf = (searched: Searched, { searches = [], summary }: Campaign): string => {
+  const { constantFields, decided_ms, id, pairs, retried, stored, unchangedFields } = searched
   const failed = summary.failures.find(({ broken }) => broken.id === id)
   if (failed !== undefined) {
     const time = decided_ms === undefined ? "" : `, after ${(decided_ms / 1_000).toFixed(1)} s of runs`
@@ -123,7 +159,12 @@ const linesOf = (searched: Searched, { summary }: Campaign): string => {
   const omitted = constants.splice(constants_max).length
   if (omitted > 0) constants.push(`never varied: ${plural(omitted, "further field")}, which --json lists`)
   const unchanged = unchangedFields.length === 0 ? [] : [unchangedLine(unchangedFields)]
-  return [`  ${id}: ${triedText(searched)}`, ...pairLines(pairs), ...constants, ...unchanged].join("\n    ")
+  const stages = [
+    ...(isGuided(searches) || stored === undefined ? [triedText(searched)] : []),
+    ...(stored === undefined ? [] : [storedText(stored)]),
+    ...(retried === 0 ? [] : [`it held in ${plural(retried, "counterexample")} of the last command`])
+  ]
+  return `  ${id}: ${[...stages, ...pairLines(pairs), ...constants, ...unchanged].join("\n    ")}`
 }
 
 /** The command for a longer search, if a property that stands was still getting new cases or has untried pairs. */
@@ -144,8 +185,8 @@ const continuation = (searched: ReadonlyArray<Searched>, campaign: Campaign): st
     about,
     kubernetes,
     onKubernetes,
-    seed: summary.seed + 1,
-    minutes: continuedMinutes * open.length
+    // After the stored runs alone, the default search is next.
+    ...(isGuided(campaign.searches ?? []) && { seed: summary.seed + 1, minutes: continuedMinutes * open.length })
   }
   return commandText(["check"], flags)
 }
@@ -158,12 +199,13 @@ export const searchFacts = (
   const { searches = [] } = campaign
   if (searched.length === 0) return []
   const unfinished = sumOf(searches, ({ unfinishedRuns }) => unfinishedRuns)
-  const cut = unfinished === 0 ? "" : `; ${count(unfinished)} had too many events, and were checked only in part`
+  const cut = unfinished === 0 ? "" : `; ${count(unfinished)} had too many events, and count as no evidence`
   const runs = plural(
     sumOf(searches, (totals) => totals.runs),
     "run"
   )
-  const heading = `${runs} for ${plural(searched.length, "property", "properties")}${cut}`
+  const subjects = plural(searched.length, "property", "properties")
+  const heading = `${isGuided(searches) ? runs : "no guided run"} for ${subjects}${cut}`
   const lines = searched.map((one) => linesOf(one, campaign))
   return [
     ...listed("Search", [heading, ...limited(lines, properties_max, isVerbose)]),

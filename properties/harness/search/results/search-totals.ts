@@ -11,7 +11,23 @@ const PairTotals = Schema.Struct({
 })
 export type PairTotals = typeof PairTotals.Type
 
+/** What the stored runs have shown one property. Since format 12. */
+const StoredTotals = Schema.Struct({
+  /** The runs that keep its assumptions, and that have all that it reads. */
+  runs: Schema.Number,
+  runsWithPremise: Schema.Number,
+  /** The runs that may violate it, and how many of them were played. */
+  candidates: Schema.Number,
+  plays: Schema.Number,
+  /** What it needs and no stored run has. */
+  lacking: Schema.optionalKey(Schema.String)
+})
+export type StoredTotals = typeof StoredTotals.Type
+
 const PropertyTotals = Schema.Struct({
+  /** The counterexamples of the last command that were played again. Since format 12. */
+  retried: Schema.optionalKey(Schema.Number),
+  stored: Schema.optionalKey(StoredTotals),
   runsWithPremise: Schema.Number,
   /** The runs since the last one that showed the property something new. */
   runsSinceGain: Schema.Number,

@@ -1,0 +1,96 @@
+/** Sets, changes or removes one field of a manifest. The fields and their values come from the published schemas. */
+import { type Field, type Struct, structOf } from "#model/objects/fields/tree.ts"
+import { builtInKind } from "#model/kinds/catalogue.ts"
+import { equal } from "#model/objects/equality.ts"
+import { isRecord } from "#model/objects/record.ts"
+import { resolved, type Schema } from "#model/objects/zero-values.ts"
+import type { Random } from "#harness/generate/directed/random.ts"
+import { isAcceptedUpdate } from "#harness/generate/sessions/created-objects.ts"
+import { mergeDiff } from "#harness/objects/merge-diff.ts"
+import type { Fields } from "#harness/search/recipes/feature.ts"
+import { type Fragments, resourceOf, targetOf } from "#harness/search/recipes/recipe.ts"
+
+export interface FieldEdit {
+  /** Such as "remove Service spec.selector". */
+  readonly name: string
+  readonly change: "set" | "change" | "remove"
+  readonly manifest: Fields
+  /** A list stands for its first item. */
+  readonly path: ReadonlyArray<string>
+  readonly values: ReadonlyArray<unknown>
+}
+
+const smallNumbers = [0, 1, 2, 3, 10, 60]
+/** ASSUMED: a field below more absent structs needs further fields to be valid. */
+const absentStructs_max = 2
+
+const referenceOf = (schema: Schema): string | undefined => schema.$ref ?? schema.allOf?.[0]?.$ref
+
+const valuesOf = ({ name, schema: given }: Field, present: unknown): ReadonlyArray<unknown> => {
+  const schema: Schema & { readonly enum?: ReadonlyArray<string> } = resolved(given)
+  const reference = referenceOf(given) ?? ""
+  if (reference.endsWith(".IntOrString")) return [0, 1, 2, "50%"]
+  if (reference.endsWith(".Quantity")) return ["1", "1Gi"]
+  if (schema.type === "integer") return name.includes("Seconds") ? smallNumbers : smallNumbers.slice(0, 4)
+  if (schema.type === "boolean") return [true, false]
+  if (schema.type === "string") return schema.enum ?? ["other"]
+  if (schema.type === "array") return schema.items?.type === "string" ? [["other"]] : []
+  if (schema.properties !== undefined) return []
+  // A map has labels or quantities, and "2" is valid as both.
+  return [Object.fromEntries(Object.keys(present ?? { other: "" }).map((key) => [key, "2"]))]
+}
+
+/** A run with such a field is inconclusive. A field without a row has that of its parent. */
+const hasGap = ({ row }: Field): boolean => row !== undefined && row.gaps.length > 0
+
+const structs = new Map<string, Struct>()
+
+const innerOf = ({ schema }: Field): Struct | undefined => {
+  const reference = referenceOf(schema.items ?? schema)
+  return reference === undefined ? undefined : structs.getOrInsertComputed(reference, structOf)
+}
+
+const firstOf = (value: unknown): unknown => (Array.isArray(value) ? value[0] : value)
+
+type Place = Omit<FieldEdit, "manifest" | "name">
+
+function* placesIn(struct: Struct, parent: unknown, above: ReadonlyArray<string>, absent: number): Generator<Place> {
+  for (const field of struct.fields) {
+    const path = [...above, field.name]
+    const present = isRecord(parent) ? parent[field.name] : undefined
+    if (present === undefined && hasGap(field)) continue
+    if (present !== undefined) yield { change: "remove", path, values: [undefined] }
+    const values = hasGap(field) ? [] : valuesOf(field, present).filter((value) => !equal(value, present))
+    if (values.length > 0) yield { change: present === undefined ? "set" : "change", path, values }
+    const inner = innerOf(field)
+    const mayEnter = present !== undefined || (field.schema.type !== "array" && absent < absentStructs_max)
+    if (inner !== undefined && mayEnter) yield* placesIn(inner, firstOf(present), path, absent + Number(!present))
+  }
+}
+
+/** The API server may refuse any of them. */
+export const fieldEditsOf = (manifest: Fields): ReadonlyArray<FieldEdit> => {
+  const struct = structs.getOrInsertComputed(builtInKind(resourceOf(manifest))!.schema, structOf)
+  return Array.from(placesIn(struct, manifest, [], 0), (place) => ({
+    ...place,
+    manifest,
+    name: `${place.change} ${String(manifest["kind"])} ${place.path.join(".")}`
+  }))
+}
+
+const withValue = (parent: unknown, [name, ...below]: ReadonlyArray<string>, value: unknown): unknown => {
+  if (name === undefined) return value
+  if (Array.isArray(parent)) return parent.with(0, withValue(parent[0], [name, ...below], value))
+  const { [name]: before, ...others } = (parent ?? {}) as Fields
+  const after = withValue(before, below, value)
+  return after === undefined ? others : { ...others, [name]: after }
+}
+
+/** The feature that makes the edit. Undefined if the API server refuses each value, as for an immutable field. */
+export const featureOfEdit = ({ manifest, name, path, values }: FieldEdit, random: Random): Fragments | undefined => {
+  const patch = random
+    .shuffled(values)
+    .map((value) => mergeDiff(manifest, withValue(manifest, path, value)) as Fields)
+    .find((candidate) => isAcceptedUpdate(resourceOf(manifest), manifest, candidate))
+  return patch && { [name]: { patches: { [targetOf(manifest)]: patch } } }
+}
