@@ -111,14 +111,17 @@ const runTests = async (files: ReadonlyArray<TestFile>, isOptional: boolean): Pr
   rmSync(directory, { recursive: true })
 }
 
+/** Returns false if the installation has failed. */
+const install = async (tools: ReadonlyArray<string>, stop_ms?: number): Promise<boolean> => {
+  const hasFailed = tools.length > 0 && (await fails([".ci/install-tools", ...tools], {}, stop_ms))
+  if (hasFailed) failedCommands.push(".ci/install-tools")
+  return !hasFailed
+}
+
 /** On a slow machine the tools take longer too, so the clock trims the plan before and after their installation. */
 const runOptional = async (planned: ReadonlyArray<TestFile>): Promise<void> => {
   const files = filled(planned, budgetOf(secondsUntil(limits.planned)))
-  const tools = toolsOf(files)
-  if (tools.length > 0 && (await fails([".ci/install-tools", ...tools], {}, timeAt(limits.expected)))) {
-    failedCommands.push(".ci/install-tools")
-    return
-  }
+  if (!(await install(toolsOf(files), timeAt(limits.expected)))) return
   const installed = files.map((file) => ({ ...file, tools: [] }))
   const remaining = filled(installed, budgetOf(secondsUntil(limits.expected)))
   if (remaining.length > 0) await runTests(remaining, true)
@@ -130,7 +133,7 @@ const changed = git("diff", "--name-only", "--no-renames", "-z", base).split("\0
 const reasonOf = reasonsAfter(changed)
 const recorded = recordedSeconds()
 const {
-  optional = [],
+  optional: others = [],
   quick = [],
   required = []
 } = Object.groupBy(
@@ -145,6 +148,8 @@ const {
   }),
   ({ file, tier }) => (tier === "quick" ? "quick" : isTestIn(file, alwaysRun) ? "required" : "optional")
 )
+const requiredTools = toolsOf(required)
+const optional = others.map((file) => ({ ...file, tools: file.tools.filter((tool) => !requiredTools.includes(tool)) }))
 const fixedSeconds = preparationSeconds + secondsFor(quick, budgetOf(0)) + secondsFor(required, budgetOf(0))
 const budget = budgetOf(limits.planned - fixedSeconds)
 const planned = planOf(optional, commit, budget)
@@ -153,7 +158,7 @@ const isTooLong = (file: TestFile): boolean => secondsFor([file], budget) > budg
 
 print(`gate: ${changed.length} files differ from ${base.slice(0, 8)}; PLIMSOLL_BASE names another commit`)
 print(`gate: the plan takes ${((fixedSeconds + secondsFor(planned, budget)) / 60).toFixed(1)} minutes on two cores`)
-print(`gate: its tools are ${toolsOf(planned).join(", ") || "none"}`)
+print(`gate: its tools are ${toolsOf([...required, ...planned]).join(", ") || "none"}`)
 printFiles("always run, after the linter and npm test", required)
 printFiles(
   "for the change",
@@ -166,7 +171,7 @@ printFiles(
 
 if (flags.plan !== true) {
   for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(1))
-  await runTests(required, false)
+  if (await install(requiredTools)) await runTests(required, false)
   if (failedCommands.length === 0) await runOptional(planned)
   const ended = new Set(results.map(({ file }) => file))
   printFiles(
