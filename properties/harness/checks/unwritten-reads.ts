@@ -88,6 +88,7 @@ export class UnwrittenReads {
   readonly #copies = new WeakMap<object, unknown>()
   /** Says which unwritten field or stand-in the running claim has read first. */
   #read: string | undefined
+  #isOfExpectation = false
   readonly #contents = new WatchedContents((why) => void (this.#read ??= why))
 
   /** The object with a getter for each hidden value of a ConfigMap or of `env`. */
@@ -107,7 +108,8 @@ export class UnwrittenReads {
   }
 
   /** Evaluates a claim about watched objects. */
-  resultOf<Result>(evaluate: () => Result): Result | UnwrittenRead {
+  resultOf<Result>(evaluate: () => Result, isOfExpectation = false): Result | UnwrittenRead {
+    this.#isOfExpectation = isOfExpectation
     this.#takeRead()
     try {
       const result = evaluate()
@@ -144,7 +146,7 @@ export class UnwrittenReads {
     if (lacking.length === 0) return copy
     // Plimsoll itself lists keys too, for example to convert an object for CEL.
     const noteLookUp = (name: string | symbol): void => {
-      if (isInCallback() && lacking.includes(name as string)) noteRead(name as string)
+      if (isInCallback() && !this.#isOfExpectation && lacking.includes(name as string)) noteRead(name as string)
     }
     return new Proxy(copy, {
       has: (target, name) => {

@@ -58,7 +58,7 @@ export class UserView {
 
   #resultOf<Result>(evaluate: () => Result, { property }: Monitor): Result | UnwrittenRead | UnknownRead {
     try {
-      return this.#reads.resultOf(evaluate)
+      return this.#reads.resultOf(evaluate, property.expectation !== undefined)
     } catch (error) {
       if (error instanceof UnknownRead) return error
       // `structuredClone` refuses a proxy without calling it. A search then repeats the run without its own proxies.

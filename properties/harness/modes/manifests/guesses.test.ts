@@ -77,7 +77,7 @@ describe("a hidden value", () => {
       export const a = always({ id: "mine.a", says: "it has no bad value", each: "${each}", check: ${check} })`,
       "js"
     )
-  const lacksDebug = "(object) => !JSON.stringify(object).includes('debug')"
+  const lacksDebug = "(object) => !JSON.stringify(object.spec ?? object.data).includes('debug')"
   const withVariable = (value) => {
     const list = JSON.parse(textOf("kubeadm.json"))
     for (const { kind, spec } of list.items) if (kind === "Pod") spec.containers[0].env = [{ name: "MODE", value }]
