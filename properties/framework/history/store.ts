@@ -107,7 +107,7 @@ const madeWhenRead = new Proxy({}, {
   get: (plain, name, entries: Entries) => {
     if (!hasEntry(name)) return Reflect.get(plain, name)
     const value = entries[maker](name)
-    Object.defineProperty(entries, name, { value, enumerable: true })
+    Object.defineProperty(entries, name, { value, enumerable: true, configurable: true })
     return value
   }
 })
