@@ -27,7 +27,7 @@ describe("a user's mistake", () => {
     ["an unknown flag", () => ["check", "--sed", "1"], /Unrecognized flag: --sed/],
     ["an unknown command", () => ["chek"], /Unknown subcommand "chek"/],
     ["a number that is none", () => ["check", "--runs", "many"], /runs/],
-    ["a number out of range", () => ["check", "--runs", "0"], /--runs 0: must be at least 1/],
+    ["a number out of range", () => ["check", "--jobs", "0"], /--jobs 0: must be at least 1/],
     ["a missing file", () => ["replay", join(directory, "none.ndjson")], /there is no such file/],
     ["a file that is no trace", () => ["show", packageFile("LICENSE")], /LICENSE: this is text .*or a trace/],
     ["a directory instead of a file", () => ["replay", directory], /it is a directory/],
@@ -50,8 +50,8 @@ describe("a user's mistake", () => {
   it("ends the process with that code and that sentence", () => {
     expect(plimsoll("check", "--sed", "1"))
       .toMatchObject({ status: 64, stderr: expect.stringContaining("Unrecognized flag: --sed") })
-    expect(plimsoll("check", "--runs", "0"))
-      .toEqual({ status: 64, stdout: "", stderr: "plimsoll: --runs 0: must be at least 1\n" })
+    expect(plimsoll("check", "--jobs", "0"))
+      .toEqual({ status: 64, stdout: "", stderr: "plimsoll: --jobs 0: must be at least 1\n" })
   })
   it("a bad row: file, line, column, and what was expected", async () => {
     const nodes = join(directory, "nodes.csv")

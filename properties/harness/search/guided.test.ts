@@ -64,13 +64,13 @@ describe("the search", () => {
   })
 
   it("names the part of a premise that was never true", async () => {
-    const premise = `while: ({ spec, status }) => status.phase === "Running" && spec.runtimeClassName === "wasm"`
+    const premise = `while: ({ status }) => status.phase === "Running" && status.nominatedNodeName === "other"`
     const { status, stdout } = await alone(
       moduleWith(`id: "mine.rare", each: "pods", ${premise}, check: () => true`),
       5
     )
     expect(status).toBe(5)
-    expect(stdout).toContain("it got as far as Pod spec.runtimeClassName, which was always absent")
+    expect(stdout).toContain("it got as far as Pod status.nominatedNodeName, which was always absent")
   })
 
   it("is the same for one seed and one budget of runs, and its shards merge", async () => {

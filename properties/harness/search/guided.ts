@@ -16,7 +16,7 @@ import { Random } from "#harness/generate/directed/random.ts"
 import { indexAt, shareOf } from "#harness/options/shard.ts"
 import { withTimeLimit } from "#harness/processes/signals.ts"
 import { Aim, type Candidate } from "#harness/search/guided/aim.ts"
-import { owedFactor, type SearchPlan, shareAfterStored } from "#harness/search/guided/plan.ts"
+import { owedFactor, type SearchPlan } from "#harness/search/guided/plan.ts"
 import { Shares, type Source as Part } from "#harness/search/guided/sources.ts"
 import { type Reaction, search, type Source } from "#harness/search/loop.ts"
 import { RealSearch } from "#harness/search/on-kubernetes/real-search.ts"
@@ -121,9 +121,8 @@ class GuidedRuns implements Source<PlannedRun, Played> {
   }
 
   /** The share of its budget that the property has used. */
-  #spent({ cost, openings: { stored } }: Aim): number {
-    const { costPerProperty = Infinity } = this.#options
-    return cost / (costPerProperty * ((stored?.runsWithPremise ?? 0) > 0 ? shareAfterStored : 1))
+  #spent({ cost }: Aim): number {
+    return cost / (this.#options.costPerProperty ?? Infinity)
   }
 
   #deservesRuns(aim: Aim): boolean {

@@ -58,14 +58,15 @@ class Findings {
   }
 
   /**
-   * The most varied runs that met the premise, some of the later ones, and the suspects that were played.
+   * The smallest runs that met the premise, the most varied ones, some others, and the suspects that were played.
    * If no run has met the premise, any may come near to it.
    */
   sample(count: number): ReadonlyArray<StoredRun> {
     const runs = this.withPremise.length > 0 ? this.withPremise : this.withoutPremise
-    const [first, later] = [runs.slice(0, count / 2), runs.slice(count / 2)]
-    const spread = later.filter((_, index) => index % Math.ceil(later.length / (count / 2)) === 0)
-    return [...new Set([...first, ...spread, ...this.played])]
+    const third = Math.ceil(count / 3)
+    const smallest = runs.toSorted((a, b) => a.events - b.events).slice(0, third)
+    const spread = runs.filter((_, index) => index % Math.ceil(runs.length / third) === 0)
+    return [...new Set([...smallest, ...runs.slice(0, third), ...spread, ...this.played])]
   }
 
   get totals(): StoredTotals {

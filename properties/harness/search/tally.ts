@@ -54,9 +54,10 @@ export const scenarios = "scenarios"
 export const variedScenarios = "varied scenarios"
 export const incidents = "incidents"
 export const conditions = "conditions"
+export const edits = "edits"
 
 export const isOfScenarios = ({ component = "" }: { readonly component?: string | undefined }): boolean =>
-  [scenarios, variedScenarios, incidents, conditions].includes(component)
+  [scenarios, variedScenarios, incidents, conditions, edits].includes(component)
 export const isOfSituations = ({ component }: Pick<Ran, "component">): boolean =>
   component === situations || component === variedSituations
 

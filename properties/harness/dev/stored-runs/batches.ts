@@ -6,6 +6,7 @@ import type { Workload } from "#harness/dev/stored-runs/workloads.ts"
 import { incidentsOf } from "#harness/dev/stored-runs/incidents.ts"
 import type { Random } from "#harness/generate/directed/random.ts"
 import { actions, faultNames } from "#harness/search/recipes/actions.ts"
+import { followingActions } from "#harness/search/recipes/edited.ts"
 import { batch, type Entry, type WorkloadKind, workloadKinds } from "#harness/search/recipes/feature.ts"
 import { featureOfEdit, fieldEditsOf } from "#harness/search/recipes/field-edits.ts"
 import { appliesTo, emptyRecipe, RecipeGenerator } from "#harness/search/recipes/generator.ts"
@@ -109,8 +110,6 @@ function* conditionsWith(action: string, count: number, tools: Tools): Generator
     yield { recipe, covers: recipe.conditions!.map(({ fault }) => `${JSON.stringify(fault)} + ${action}`) }
   }
 }
-
-const followingActions = ["deleteAllPods", "rollOut", "scale", "deletePod", "drain", "wait"]
 
 /**
  * Makes each edit of a field that the manifests of a feature allow, unless an earlier feature has had it. The edits of

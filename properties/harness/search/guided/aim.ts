@@ -80,7 +80,7 @@ export class Aim {
     if (this.#kept.length === 0 || (best < Infinity && random.chance(0.5))) return undefined
     const parent = random.weighted(
       this.#kept,
-      ({ cost, depth, variations }) => (depth === best ? 1 : 0.1) / (3 + variations) / Math.max(usualCost, cost)
+      ({ cost, depth, variations }) => (depth === best ? 1 : 0.1) / (3 + variations) / Math.max(usualCost, cost) ** 2
     )
     parent.variations++
     return parent.vary(this, random)

@@ -7,8 +7,6 @@ import type { Choice, Selection } from "#harness/checks/selection.ts"
  * about one event, so a busy machine tries as much as an idle one.
  */
 const propertyCost_max = 6_000_000 // ASSUMED: about five CPU minutes.
-/** A property gets only this share of it once stored runs have met its premise, because they have covered the rest. */
-export const shareAfterStored = 1 / 3
 /** The pairs of a fault and a response that are still untried are played until the work is this many times as much. */
 export const owedFactor = 2
 /** The limit for all properties together. */

@@ -1,6 +1,7 @@
 /** The scenarios of a search without manifests: recipes, which each property has a generator for. */
 import type { Random } from "#harness/generate/directed/random.ts"
 import type { Aim, Candidate } from "#harness/search/guided/aim.ts"
+import { withEditedFields } from "#harness/search/recipes/edited.ts"
 import { RecipeGenerator } from "#harness/search/recipes/generator.ts"
 import { type Recipe, type ScenarioData, scenarioOf } from "#harness/search/recipes/recipe.ts"
 import { PlainScenes } from "#harness/search/incidents/plain-scenes.ts"
@@ -22,13 +23,21 @@ export class Recipes {
 
   readonly generate = (aim: Aim, random: Random): Candidate => this.candidateOf(this.#generatorOf(aim).generate(random))
 
-  /** A recipe that has met the premise, under new conditions. The cheap ones are the most likely. */
-  readonly underConditions = (aim: Aim, random: Random): Candidate => {
+  readonly underConditions = (aim: Aim, random: Random): Candidate =>
+    this.candidateOf(this.#generatorOf(aim).withConditions(this.#known(aim, random), random))
+
+  /** Half of them begin with a new recipe, because the edit may be what meets the premise. */
+  readonly withEdits = (aim: Aim, random: Random): Candidate => {
     const generator = this.#generatorOf(aim)
+    const recipe = random.chance(0.5) ? this.#known(aim, random) : generator.generate(random)
+    return this.candidateOf(withEditedFields(recipe, generator, aim.interests, random))
+  }
+
+  /** A recipe that has met the premise, if there is one. The cheap ones are the most likely. */
+  #known(aim: Aim, random: Random): Recipe {
     const known = this.#withPremise.get(aim)
-    const recipe =
-      known === undefined ? generator.generate(random) : random.weighted(known, ({ cost }) => 1 / cost).recipe
-    return this.candidateOf(generator.withConditions(recipe, random))
+    if (known === undefined) return this.#generatorOf(aim).generate(random)
+    return random.weighted(known, ({ cost }) => 1 / cost ** 2).recipe
   }
 
   readonly scenesFor = (aim: Aim): PlainScenes =>

@@ -20,7 +20,7 @@ import { type SituationRun, Situations } from "#harness/search/campaign/situatio
 import type { Aim, Candidate } from "#harness/search/guided/aim.ts"
 import { Recipes } from "#harness/search/guided/recipes.ts"
 import type { Plan } from "#harness/search/plan.ts"
-import { conditions, scenarios, situations, variedScenarios, variedSituations } from "#harness/search/tally.ts"
+import { conditions, edits, scenarios, situations, variedScenarios, variedSituations } from "#harness/search/tally.ts"
 import type { Finished } from "#harness/search/trial.ts"
 import { Incidents } from "#harness/search/incidents.ts"
 import type { AroundScenarios } from "#harness/search/around.ts"
@@ -99,6 +99,9 @@ const plantedFactor = 23
 const allowsConditions = ({ interests }: Aim): boolean =>
   interests.allows({ does: ["stale-cache"] }) || interests.allows({ does: ["failed-request"] })
 
+const allowsEdits = ({ interests }: Aim): boolean =>
+  interests.required.length === 0 && interests.allows({ does: ["edit"] })
+
 export const recipesFor = ({ kubernetes, seed }: Topic, { judge, properties }: Options): Recipes => {
   const checksCluster = judge !== undefined || properties.some(isBuiltIn)
   return new Recipes({ ...(kubernetes && { kubernetes }), ...(checksCluster && { allProperties: true }) }, seed)
@@ -126,6 +129,12 @@ export const generatedSources = (
       component: conditions,
       share: 7, // ASSUMED
       next: (aim, random) => (allowsConditions(aim) ? (aroundOf(aim) ?? recipes).underConditions(aim, random) : "later")
+    },
+    {
+      component: edits,
+      share: 5, // ASSUMED
+      next: (aim, random) =>
+        allowsEdits(aim) && aroundOf(aim) === undefined ? recipes.withEdits(aim, random) : "later"
     },
     ...ofCampaign.map((source): Source => ({
       ...source,

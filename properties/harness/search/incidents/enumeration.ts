@@ -43,8 +43,6 @@ interface Parent {
 
 /** All of these are ASSUMED. They are in the unit of repertoire.ts. */
 const weights = { single: -0.2, effect: 0.9, premise: 1, nearness: 4, newCase: 0.7, depth: 0.7, sibling: 0.05 }
-/** A pair whose stored run has met the premise is played again only after nearly all others. */
-const coveredHandicap = 2
 /** The first pairs are played before any is extended. */
 const pairsFirst = 24
 const extensionShare = 0.4
@@ -121,8 +119,7 @@ export class Enumeration {
 
   #scoreOf(planned: Planned): number {
     const effect = this.#effective.has(planned.pair?.response) ? weights.effect : 0
-    const covered = planned.pair !== undefined && this.#aim.pairs.isCovered(planned.pair) ? coveredHandicap : 0
-    return planned.score + effect - covered - sumOf(namesOf(planned), (name) => this.#experience.handicapOf(name))
+    return planned.score + effect - sumOf(namesOf(planned), (name) => this.#experience.handicapOf(name))
   }
 
   #nextExtension(random: Random): Planned | undefined {

@@ -12,17 +12,14 @@ export class PairCoverage {
   readonly #pairs = new Map<string, PairTotals>()
   /** The pairs that have had a run, or whose run is open. */
   readonly #planned = new Set<string>()
-  /** The pairs whose stored runs have met the premise. */
-  readonly #covered = new Set<string>()
 
+  /**
+   * For a pair whose stored run has met the premise. The search no longer owes it a run. It still plays the pair if
+   * that is promising, because the stored run had another workload and only one timing.
+   */
   cover(pair: Pair): void {
-    this.#covered.add(keyOf(pair))
     this.plan(pair)
     this.addRun(pair, true, 0)
-  }
-
-  isCovered(pair: Pair): boolean {
-    return this.#covered.has(keyOf(pair))
   }
 
   add(pair: Pair): void {

@@ -94,3 +94,28 @@ export const featureOfEdit = ({ manifest, name, path, values }: FieldEdit, rando
     .find((candidate) => isAcceptedUpdate(resourceOf(manifest), manifest, candidate))
   return patch && { [name]: { patches: { [targetOf(manifest)]: patch } } }
 }
+
+/** ASSUMED: these weigh the edits of a field, most of which the API server refuses. */
+const readFieldWeight = 1_000
+const presentFieldWeight = 20
+const fieldTries_max = 8
+
+/** The fields that the property reads are the most likely, and then those that the manifests have. */
+export const randomEdit = (
+  manifests: ReadonlyArray<Fields>,
+  isRead: (field: string) => boolean,
+  random: Random
+): Fragments | undefined => {
+  const weightOf = ({ change, path }: FieldEdit): number => {
+    if (isRead(path.at(-1)!)) return readFieldWeight
+    return change === "set" ? 1 : presentFieldWeight
+  }
+  const edits = new Set(manifests.flatMap(fieldEditsOf))
+  for (let tries = 0; tries < fieldTries_max && edits.size > 0; tries++) {
+    const edit = random.weighted([...edits], weightOf)
+    const feature = featureOfEdit(edit, random)
+    if (feature !== undefined) return feature
+    edits.delete(edit)
+  }
+  return undefined
+}

@@ -22,7 +22,7 @@ import {
   type WorkloadKind,
   workloadKinds
 } from "#harness/search/recipes/feature.ts"
-import { featureOfEdit, type FieldEdit, fieldEditsOf } from "#harness/search/recipes/field-edits.ts"
+import { randomEdit } from "#harness/search/recipes/field-edits.ts"
 import { features, type Interests, ownFeatures } from "#harness/search/recipes/interests.ts"
 import { forPeer, peerFeatures } from "#harness/search/recipes/peer-features.ts"
 import {
@@ -45,10 +45,6 @@ const edits_max = 3
 const plainShare = 0.3
 /** An entry with the interest 1 is chosen about this many times as often as one with 0. */
 const interestWeight = 12
-/** These weigh the edits of a field, most of which the API server refuses. */
-const readFieldWeight = 100
-const presentFieldWeight = 6
-const fieldTries_max = 8
 /** A new recipe has each such feature with this probability. */
 const interestShare_max = 0.7
 
@@ -380,22 +376,8 @@ export class RecipeGenerator {
     return { ...recipe, features: { ...recipe.features, ...this.#fieldFeature(recipe, random) } }
   }
 
-  /** The fields that the property reads are the most likely, and then those that the manifests have. */
   #fieldFeature({ features: own, kind }: Recipe, random: Random): Fragments | undefined {
-    const weights = new Map<FieldEdit, number>()
-    for (const edit of manifestsOf(kind, own).flatMap(fieldEditsOf)) {
-      const ofInterest = this.#interests.has(edit.path.at(-1)!) ? readFieldWeight : 1
-      weights.set(edit, ofInterest * (edit.change === "set" ? 1 : presentFieldWeight))
-    }
-    const edits = [...weights.keys()]
-    for (let tries = 0; tries < fieldTries_max; tries++) {
-      const feature = featureOfEdit(
-        random.weighted(edits, (edit) => weights.get(edit)!),
-        random
-      )
-      if (feature !== undefined) return feature
-    }
-    return undefined
+    return randomEdit(manifestsOf(kind, own), (field) => this.#interests.has(field), random)
   }
 
   /** Keeps the features that any workload can have, and does the same actions if the new kind allows them. */

@@ -187,7 +187,7 @@ export const scenarioOf = (recipe: Recipe): ScenarioData => {
 }
 
 /** The resources whose objects the components create for a manifest of this resource. */
-const dependents: Readonly<Record<string, ReadonlyArray<string>>> = {
+export const dependents: Readonly<Record<string, ReadonlyArray<string>>> = {
   cronjobs: ["jobs"],
   daemonsets: ["controllerrevisions"],
   deployments: ["replicasets"],
