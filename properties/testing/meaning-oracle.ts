@@ -180,7 +180,7 @@ export interface Invariant {
   readonly hasStartUp: boolean
 }
 
-/** True if no start-up can excuse it: it is false after it was true of some object, or at the end. */
+/** True if start-up cannot exempt the invariant: it is false after it was true of some object, or at the end. */
 export const isFalsified = (trace: ReadonlyArray<Line>, invariant: Invariant): boolean => {
   const { hasStartUp, isOfEachObject, isTrue, kind } = invariant
   const begun = new Set<string>()

@@ -7,7 +7,7 @@ import type { Aim, Candidate } from "#harness/search/guided/aim.ts"
 import type { ScenarioData } from "#harness/search/recipes/recipe.ts"
 
 export interface RetryOptions {
-  /** Scenarios that `check` has written, and that nobody has edited since. Each has all its objects. */
+  /** The unedited scenarios that `check` has written. Each contains its manifests. */
   readonly files: ReadonlyArray<string>
   readonly isSought: (aim: Aim) => boolean
   readonly candidateOf: (scenario: ScenarioData) => Candidate
