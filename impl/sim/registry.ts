@@ -6,8 +6,12 @@ import type { ProcessScheduler } from "#impl/sim/scheduler.ts"
 import * as limits from "#model/limits/hardware.ts"
 import { isKnownImage, isMissing } from "#model/objects/programs.ts"
 
+/** ASSUMED: a stalled transfer goes on this soon after the registry does. */
+const resumption_ms = 1_000
+
 export class Registry {
   isDown = false
+  isStalled = false
   readonly #chance: Chance
   readonly #has: (image: string) => boolean
   readonly #isFast: boolean
@@ -25,6 +29,7 @@ export class Registry {
     image: string, identity: string, isCached: boolean, owner: ProcessScheduler
   ): Effect.Effect<void, ImagePullFailed> {
     return Effect.suspend(() => {
+      if (this.isStalled) return Effect.andThen(owner.sleep(resumption_ms), this.#pull(image, identity, isCached, owner))
       if (this.isDown || !this.#has(image)) return this.#reject(image, owner)
       const u = isCached || this.#isFast ? 0 : this.#chance.stream("registry/pull", `${image} ${identity}`).unit()
       const pull_ms = limits.pull_ms_min + Math.floor((limits.pull_ms_max - limits.pull_ms_min) * u * u)

@@ -224,7 +224,8 @@ export const effects: FaultEffects = {
   },
   "registry.fail": {
     apply: (_, { inForce, registry }) => {
-      registry.isDown = inForce("registry.fail").length > 0
+      registry.isDown = inForce("registry.fail").some(({ stalls }) => stalls === undefined)
+      registry.isStalled = inForce("registry.fail").some(({ stalls }) => stalls)
     }
   },
   "containers.kill": { apply: (fault, { machine }) => machine(fault.machine)?.killContainers() },

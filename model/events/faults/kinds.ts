@@ -78,8 +78,10 @@ export const kinds = [
   Schema.Struct({ ...base, type: Schema.tag("clock.jump"), machine: Schema.String, by_ms: Schema.Number }),
   /** `rate`: 1 is exact, and 1.02 gains two percent. Leader election needs a ratio below 1.5 between any two clocks. */
   Schema.Struct({ ...lasting, type: Schema.tag("clock.rate"), machine: Schema.String, rate: Schema.Number }),
-  // The image registry is down.
-  Schema.Struct({ ...lasting, type: Schema.tag("registry.fail") }),
+  /** The image registry is down. */
+  Schema.Struct({ ...lasting, type: Schema.tag("registry.fail"),
+    /** A pull does not fail, but lasts until the fault has ended. */
+    stalls: Schema.optionalKey(Schema.Literal(true)) }),
   // All containers of a machine are killed, as by a kernel that is out of memory.
   Schema.Struct({ ...base, type: Schema.tag("containers.kill"), machine: Schema.String }),
   // The container runtime responds slowly.
