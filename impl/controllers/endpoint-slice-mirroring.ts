@@ -8,6 +8,7 @@
  */
 import { Effect } from "effect"
 import { controller as make, controllerOf } from "#impl/controller.ts"
+import { sortedSlicePorts } from "#impl/controller/hash-order.ts"
 import { keyOf, type Resource } from "#model/kinds.ts"
 import { endpointsPerSubset_max, workers } from "#model/limits/controllers/endpoint-slice-mirroring.ts"
 import type { Endpoint, EndpointSlice } from "#model/objects/endpoint-slice.ts"
@@ -38,8 +39,9 @@ const contentsOf = ({ addresses = [], notReadyAddresses = [], ports }: Subset): 
     endpoints.push({ ...rest, addresses: [showAddress(address)], conditions: { ready: index < addresses.length } })
     byFamily.set(address.family, endpoints)
   }
-  const slicePorts = ports?.map((port) => ({ name: "", protocol: "TCP" as const, ...port })) ?? null
-  return [...byFamily].map(([addressType, endpoints]) => ({ addressType, endpoints, ports: slicePorts }))
+  const slicePorts = ports?.map((port) => ({ name: "", protocol: "TCP" as const, ...port }))
+  const sorted = slicePorts === undefined ? null : [...sortedSlicePorts(slicePorts)]
+  return [...byFamily].map(([addressType, endpoints]) => ({ addressType, endpoints, ports: sorted }))
 }
 
 const wantedFor = ({ metadata, subsets = [] }: Endpoints, service: Service | undefined): ReadonlyArray<Content> => {

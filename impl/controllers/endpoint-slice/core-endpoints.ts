@@ -8,8 +8,9 @@
  */
 import { Effect } from "effect"
 import { controller as make, together, type Write } from "#impl/controller.ts"
+import type { Subset } from "#impl/controller/hash-order.ts"
 import { groupsOf } from "#impl/controllers/endpoint-slice/endpoints.ts"
-import { isOverCapacity, repacked, type Subset, truncated } from "#impl/controllers/endpoint-slice/subsets.ts"
+import { isOverCapacity, repacked, truncated } from "#impl/controllers/endpoint-slice/subsets.ts"
 import type { Informers } from "#impl/informer.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import { type ApiObject, type GivenObject, keyOf, type Resource } from "#model/kinds.ts"

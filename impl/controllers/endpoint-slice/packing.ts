@@ -8,6 +8,7 @@
  * Service has no slice once the garbage collector has deleted it.
  */
 import { ownerReference } from "#impl/controller.ts"
+import { sortedSlicePorts } from "#impl/controller/hash-order.ts"
 import { familyOf, type Group, identityOf, keyOfPorts } from "#impl/controllers/endpoint-slice/endpoints.ts"
 import type { Endpoint, EndpointSlice, GivenEndpointSlice } from "#model/objects/endpoint-slice.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -41,7 +42,7 @@ const sliceFor = (service: Service, { ports }: Pick<Group, "ports">, endpoints: 
     generateName: `${service.metadata.name}-`, namespace: service.metadata.namespace, labels: labelsFor(service),
     ownerReferences: [ownerReference("services", service)]
   },
-  endpoints: [...endpoints], ports: [...ports]
+  endpoints: [...endpoints], ports: [...sortedSlicePorts(ports)]
 }) satisfies GivenEndpointSlice
 
 /** The desired content of an existing slice. */

@@ -3,23 +3,24 @@
  * Source: RepackSubsets in pkg/api/v1/endpoints/util.go; truncateEndpoints in
  * pkg/controller/endpoint/endpoints_controller.go, v1.36.
  */
+import {
+  type PodAddress,
+  type Port,
+  sortedSubsetPorts,
+  sortedSubsets,
+  type Subset
+} from "#impl/controller/hash-order.ts"
 import type { Endpoint } from "#model/objects/endpoint-slice.ts"
 
 const addresses_max = 1_000 // maxCapacity
 
-export interface Subset {
-  readonly addresses?: ReadonlyArray<object>
-  readonly notReadyAddresses?: ReadonlyArray<object>
-  readonly ports?: ReadonlyArray<object>
-}
-
 /** Pods that all have these ports. */
 interface Group {
   readonly endpoints: ReadonlyArray<Endpoint>
-  readonly ports: ReadonlyArray<object>
+  readonly ports: ReadonlyArray<Port>
 }
 
-const addressesOf = (endpoints: ReadonlyArray<Endpoint>, isReady: boolean): ReadonlyArray<object> =>
+const addressesOf = (endpoints: ReadonlyArray<Endpoint>, isReady: boolean): ReadonlyArray<PodAddress> =>
   endpoints
     .filter(({ conditions }) => conditions?.ready === isReady)
     .map(({ addresses: [ip], hostname, nodeName, targetRef }) => ({
@@ -43,14 +44,15 @@ export const repacked = (groups: ReadonlyArray<Group>): ReadonlyArray<Subset> =>
   )
   const byPort = Map.groupBy(offers, ({ port }) => JSON.stringify(port))
   const byGroups = Map.groupBy(byPort.values(), (ofPort) => ofPort.map(({ index }) => index).join())
-  return Array.from(byGroups.values(), (alike) => {
+  const subsets = Array.from(byGroups.values(), (alike) => {
     const endpoints = alike[0]!.flatMap(({ group }) => group.endpoints)
     return subsetOf({
       addresses: addressesOf(endpoints, true),
       notReadyAddresses: addressesOf(endpoints, false),
-      ports: alike.flatMap(([first]) => first!.port ?? [])
+      ports: sortedSubsetPorts(alike.flatMap(([first]) => first!.port ?? []))
     })
   })
+  return sortedSubsets(subsets)
 }
 
 const countOf = (subsets: ReadonlyArray<Subset>, field: "addresses" | "notReadyAddresses"): number =>
