@@ -153,7 +153,10 @@ export class Replicas {
         this.#sync.acts()
         const given = parts.podFor(set, ordinal, ...this.#revisions)
         this.#journal.creates(ordinal, given.metadata?.labels?.[revisionLabel] === this.#revisions[1].name)
-        const created = yield* this.#sync.make("pods", given)
+        // The claims get their owners even if the pod is rejected. It then has no UID, as in CreateStatefulPod.
+        const rejected = { ...given, metadata: { ...given.metadata, uid: "" } } as Pod
+        const created = yield* Effect.tapError(this.#sync.make("pods", given), (error) =>
+          error._tag === "AlreadyExists" ? Effect.void : this.#claims.applyRetention(rejected))
         this.#pods.set(ordinal, created)
         yield* this.#claims.applyRetention(created)
         return true

@@ -2,8 +2,6 @@
  * controllers/stateful-set/claims: creates a StatefulSet's claims, and gives them the owner references by which the
  * garbage collector applies the retention policy.
  * Source: pkg/controller/statefulset/stateful_pod_control.go, stateful_set_utils.go isClaimOwnerUpToDate, v1.36.
- * Deviates: A claim gets its owner references only once its pod exists. Kubernetes also sets them after the creation of
- * the pod was rejected.
  */
 import { Effect, Result } from "effect"
 import type { Client } from "#impl/client.ts"

@@ -78,7 +78,8 @@ export const podsSteps = {
       },
       wake: { text: "You MAY sync when that PVC is deleted." },
       retention: {
-        text: "After creating the pod, or the PVC of a Pending pod, apply `sts.retention` to the PVCs.",
+        text: `After creating the pod, or the PVC of a Pending pod, apply \`sts.retention\` to the PVCs. Do so also if
+          the pod's creation has failed, unless with AlreadyExists.`,
         properties: ["stateful-set.claims-follow-retention-policy"]
       },
       later: { text: "You MAY leave that to a later sync." }
