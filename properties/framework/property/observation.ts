@@ -21,6 +21,8 @@ export interface Observer {
   readonly begin: (subject: object) => boolean
   /** `value` is what the callback found at that place. */
   readonly read: (place: Place, value: unknown) => void
+  /** A callback has asked whether a field exists. The place ends in "*" if it has listed all fields of an object. */
+  readonly probed?: (place: Place, value: unknown) => void
   /** A callback has looked objects up, as with "pods.by(owner)", and has found this many. */
   readonly lookedUp: (query: string, count: number) => void
   /** A callback has looked one object up by its key or its uid, and has found none. */
@@ -172,13 +174,23 @@ export class Proxies {
     if (Array.isArray(value))
       return Object.freeze(value.map((item, index) => this.#ofValue(item, childOf(place, index))))
     const children = new Map<string, { readonly place: Place; readonly proxy: unknown }>()
+    const probe = (key: string | symbol): void => {
+      if (typeof key === "string") this.#observer.probed?.(childOf(place, key), Reflect.get(value, key))
+    }
     // The target is not the value, because a proxy of a frozen object must return that object's own children.
     return new Proxy(
       { [Symbol.for("nodejs.util.inspect.custom")]: () => value },
       {
-        has: (_, key) => key in value,
-        ownKeys: () => Object.keys(value),
+        has: (_, key) => {
+          probe(key)
+          return key in value
+        },
+        ownKeys: () => {
+          probe("*")
+          return Object.keys(value)
+        },
         getOwnPropertyDescriptor: (_, key) => {
+          probe(key)
           const descriptor = Reflect.getOwnPropertyDescriptor(value, key)
           return descriptor && { ...descriptor, configurable: true }
         },

@@ -12,7 +12,8 @@ import type { RuleVerdict } from "#harness/model-check/explore/composition.ts"
 import { acceptable, type Task } from "#harness/manifests/application/plan.ts"
 import { upgradeStep } from "#harness/manifests/application/upgrade-steps.ts"
 import { searchCoarseFirst, type WorkloadResult } from "#harness/model-check/workloads/coarse-first.ts"
-import { readsNodeNames } from "#harness/model-check/workloads/user-properties.ts"
+import { UnplannedRead } from "#harness/model-check/declared/reads.ts"
+import { readsNodeNames, withRead } from "#harness/model-check/workloads/user-properties.ts"
 import { workloadsIn } from "#harness/model-check/workloads/searched-objects.ts"
 import { install, type Installation } from "#harness/model-check/workloads/installation.ts"
 import { scoreMarginOf, withScoreMargin } from "#harness/model-check/workloads/load.ts"
@@ -59,7 +60,23 @@ class WorkloadSearch {
     if (isPartlyDeployed || isStopped || rejections.length > 0) return { installation, searched: [], gaps: [] }
     for (const { broken, subject } of installation.outcome.violations) this.#announce(broken.id, subject)
     const old = plan.upgrade && (await install(plan.upgrade.from, plan))
-    const planner = new JobPlanner(plan)
+    let { own } = plan
+    for (;;) {
+      try {
+        return await this.#searchAll(new JobPlanner({ ...plan, own }), installation, old)
+      } catch (error) {
+        if (!(error instanceof UnplannedRead)) throw error
+        own = own.map((property) => withRead(property, error))
+      }
+    }
+  }
+
+  async #searchAll(
+    planner: JobPlanner,
+    installation: Installation,
+    old: Installation | undefined
+  ): Promise<WorkloadSearches> {
+    const plan = this.#plan
     const ofWorkloads = workloadsIn(installation)
       .filter(plan.includes)
       .map((workload) => planner.jobsOf(installation, workload, old))

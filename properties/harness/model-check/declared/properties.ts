@@ -59,9 +59,15 @@ export const lackingFor = (property: Property): ReadonlyArray<string> => {
   return unfaithful === undefined ? [] : [`the field ${unfaithful.field}`]
 }
 
-const contextOf = (now: Caches, previous: ApiObject | undefined, reads: Reader): StateContext => {
+/** The commit that has changed a subject. */
+interface Commit {
+  readonly previous: ApiObject | undefined
+}
+
+/** Without a commit, a read of `previous` is refused. */
+const contextOf = (now: Caches, commit: Commit | undefined, reads: Reader): StateContext => {
   const history = new Proxy({}, { get: (_, name) => (name === "now" ? now : reads.refuse(`history.${String(name)}`)) })
-  const known: Readonly<Record<string | symbol, unknown>> = { now, history, previous }
+  const known: Readonly<Record<string | symbol, unknown>> = { now, history, ...commit }
   return new Proxy({}, { get: (_, name) => (name in known ? known[name] : reads.refuse(String(name))) })
 }
 
@@ -90,9 +96,10 @@ const judged = (
   reads: Reader,
   { objects }: Moment,
   subject: ApiObject,
-  previous?: ApiObject
+  commit: Commit | undefined
 ): Case | undefined => {
-  const context = contextOf(reads.caches(objects, asServed), previous && givenTo(property, reads, previous), reads)
+  const watched = commit && { previous: commit.previous && givenTo(property, reads, commit.previous) }
+  const context = contextOf(reads.caches(objects, asServed), watched, reads)
   // The text of a violation may name objects, and the simulator confirms it anyway.
   const isViolated = (result: Case | undefined): boolean => result?.problem !== undefined
   return reads.call(() => caseOf(property, givenTo(property, reads, subject), context), "all fields", isViolated)
@@ -110,10 +117,12 @@ const judgedTogether = (property: Property, reads: Reader, all: ReadonlyArray<Ap
 const ofStates = (property: Property, resources: ReadonlyArray<string>, reads: Reader): RuleProperty => {
   const { id, kind, says } = property
   const { ofSet } = declarationOf(property)!
+  // Only an `always` or a `sometimes` can be about commits.
+  const commit = kind === "always" || kind === "sometimes" ? undefined : { previous: undefined }
   const casesIn = (moment: Moment): ReadonlyArray<Case> => {
     const all = resources.flatMap((resource) => moment.objects[resource as Resource].all() as ReadonlyArray<ApiObject>)
     if (ofSet !== undefined) return [judgedTogether(property, reads, all) ?? []].flat()
-    return all.flatMap((subject) => judged(property, reads, moment, subject) ?? [])
+    return all.flatMap((subject) => judged(property, reads, moment, subject, commit) ?? [])
   }
   const hasCase = (moment: Moment): boolean => casesIn(moment).length > 0
   const problem = (moment: Moment): string | undefined => casesIn(moment).find((one) => one.problem)?.problem
@@ -145,16 +154,18 @@ const ofCommits = (property: Property, each: ReadonlyArray<string>, reads: Reade
     const subject = (after && moment.objects[resource as Resource].all().find(isSame)) ?? (object as ApiObject)
     const { name, uid } = subject.metadata
     const previous = after && before && patched(before as ApiObject, { metadata: { name, uid } })
-    return judged(property, reads, moment, subject, previous)
+    return judged(property, reads, moment, subject, { previous })
   }
 })
 
-/** The property must lack nothing, by `lackingFor`. */
-export const searchedProperty = (property: Property, reads: Reader): RuleProperty => {
-  const { check, each: given, while: premise } = declarationOf(property)!
+/**
+ * The property must lack nothing, by `lackingFor`. A property that reads `previous` is about commits, and not about
+ * states. Unless `each` says so, the search learns that when the reader refuses the first such read.
+ */
+export const searchedProperty = (property: Property, reads: Reader, readsPrevious = false): RuleProperty => {
+  const { each: given } = declarationOf(property)!
   const inScope = (name: string): string => name.replace(resourceIn(name), (one) => reads.resourceFor?.(one) ?? one)
   const each = listOf(given).map(inScope)
-  const readsPrevious = /\bprevious\b/.test(`${premise} ${check}`) && ["always", "sometimes"].includes(property.kind)
   const isAboutChanges = readsPrevious || each.some((name) => name !== resourceIn(name))
   return isAboutChanges ? ofCommits(property, each, reads) : ofStates(property, each, reads)
 }

@@ -37,6 +37,26 @@ const isLacking = ({ path, root }: Place, value: unknown): boolean => {
 /** Ends a callback whose result would rest on something that the search lacks. */
 export class Lacking extends Error {}
 
+/** Ends a search that was not set up for something that a callback has read. Another search can provide it. */
+export class UnplannedRead extends Error {
+  readonly propertyId: string
+  /** A resource, or "previous". */
+  readonly what: string
+
+  constructor(propertyId: string, what: string) {
+    super(`${propertyId} reads ${what}, which this search was not set up for`)
+    this.propertyId = propertyId
+    this.what = what
+  }
+}
+
+export interface ReadOptions {
+  /** Receives each field that a property reads. */
+  readonly onField?: (place: Place, value: unknown) => void
+  /** Returns an error for a read that this search lacks and another can provide. The call ends with that error. */
+  readonly unplanned?: (what: string) => UnplannedRead | undefined
+}
+
 /** How the callbacks get the objects of a state. */
 export interface Reader extends Pick<WatchedReads, "caches" | "call" | "object" | "refuse"> {
   /** The scope's name for a resource, if it has another one. */
@@ -46,21 +66,29 @@ export interface Reader extends Pick<WatchedReads, "caches" | "call" | "object" 
 export class WatchedReads {
   readonly #resources: ReadonlySet<string>
   readonly #onLacking: (read: string) => void
+  readonly #options: ReadOptions
   readonly #proxies: Proxies
   #watches: "all fields" | "names" | undefined
   #hasReadName = false
+  #unplanned: UnplannedRead | undefined
 
   /** The search has all objects of `resources`. What `onLacking` receives completes "it reads …". */
-  constructor(resources: ReadonlySet<string>, onLacking: (read: string) => void) {
+  constructor(resources: ReadonlySet<string>, onLacking: (read: string) => void, options: ReadOptions = {}) {
     this.#resources = resources
     this.#onLacking = onLacking
+    this.#options = options
     const read = (place: Place, value: unknown): void => {
       if (this.#watches === undefined) return
       const isGenerated = "generateName" in (place.root as ApiObject).metadata
       this.#hasReadName ||= isGenerated && place.path.join(".") === "metadata.name"
-      if (this.#watches === "all fields" && isLacking(place, value)) onLacking(place.name)
+      if (this.#watches === "names") return
+      options.onField?.(place, value)
+      if (isLacking(place, value)) onLacking(place.name)
     }
-    this.#proxies = new Proxies({ begin: () => true, read, lookedUp: () => {}, premise: () => {} })
+    const probed = (place: Place, value: unknown): void => {
+      if (this.#watches === "all fields") read(place, value)
+    }
+    this.#proxies = new Proxies({ begin: () => true, read, probed, lookedUp: () => {}, premise: () => {} })
   }
 
   object<Watched extends object>(object: Watched): Watched {
@@ -85,7 +113,8 @@ export class WatchedReads {
   }
 
   refuse(what: string): never {
-    this.#onLacking(what)
+    this.#unplanned ??= this.#options.unplanned?.(what)
+    if (this.#unplanned === undefined) this.#onLacking(what)
     throw new Lacking()
   }
 
@@ -102,9 +131,12 @@ export class WatchedReads {
     this.#hasReadName = false
     try {
       const result = callback()
+      // The callback may have caught the refusal.
+      if (this.#unplanned !== undefined) throw this.#unplanned
       if (this.#hasReadName && namesOnlyObjects?.(result) !== true) throw new NameIsKept()
       return result
     } catch (error) {
+      if (this.#unplanned !== undefined) throw this.#unplanned
       if (error instanceof Lacking) return undefined
       throw error
     } finally {
@@ -122,7 +154,7 @@ export class WatchedReads {
         try {
           return this.call(callback, watches, namesOnlyObjects)
         } catch (error) {
-          if (error instanceof NameIsKept) throw error
+          if (error instanceof NameIsKept || error instanceof UnplannedRead) throw error
           return void onError((error as Error).message)
         }
       }

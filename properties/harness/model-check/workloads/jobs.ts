@@ -9,7 +9,6 @@ import { covers, type PodDisruptionBudget } from "#model/objects/pod-disruption-
 import type { Pod } from "#model/objects/pod.ts"
 import { isAccepted } from "#properties/application/accepted.ts"
 import { isSelected } from "#properties/framework/expectations/selection.ts"
-import type { Property } from "#properties/framework/property.ts"
 import { nameOf } from "#properties/framework/property/declaration.ts"
 import type { Choice } from "#harness/checks/selection.ts"
 import type { Requirements } from "#harness/manifests/application/flags.ts"
@@ -22,7 +21,12 @@ import * as scopes from "#harness/model-check/workloads/scopes.ts"
 import { workloadsIn } from "#harness/model-check/workloads/searched-objects.ts"
 import { pods_max, sizesOf } from "#harness/model-check/workloads/sizes.ts"
 import { obstacleOf, unmodelledIn } from "#harness/model-check/workloads/unmodelled.ts"
-import { isOverSet, propertyInSearch, selectionsOf } from "#harness/model-check/workloads/user-properties.ts"
+import {
+  isOverSet,
+  type OwnProperty,
+  propertyInSearch,
+  selectionsOf
+} from "#harness/model-check/workloads/user-properties.ts"
 
 export interface SearchPlan extends Pick<Plan, "application" | "progress" | "run" | "seed" | "signal" | "upgrade"> {
   readonly requirements: Requirements
@@ -32,7 +36,7 @@ export interface SearchPlan extends Pick<Plan, "application" | "progress" | "run
   readonly waived: ReadonlyArray<Accepted>
   readonly choice: Choice
   /** The user's properties and expectations. Each must be searchable. */
-  readonly own: ReadonlyArray<Property>
+  readonly own: ReadonlyArray<OwnProperty>
   /** Receives a violation without a waiver as soon as a run has shown it. */
   readonly announce?: (id: string, subject: string | undefined) => void
   /** Chooses the workloads. */
@@ -63,7 +67,7 @@ const namesText = (names: ReadonlyArray<string>): string => {
   return names.slice(0, namesShown_max).join(", ") + more
 }
 
-const reads = (property: Property, object: ApiObject): boolean =>
+const reads = (property: OwnProperty, object: ApiObject): boolean =>
   selectionsOf(property).some((select) => isSelected(select, object))
 
 export class JobPlanner {

@@ -33,6 +33,7 @@ it.each([
   ["leadsTo({ ...about, within_ms: 1, while: (lamp) => lamp.spec.on })", false, 2, /Simulator +confirmed/],
   [`always({ ...about, ${updates}, check: (_, { previous }) => !previous.spec.on })`, false, 0, /^held/m],
   [`always({ ...about, ${updates}, check: (_, { previous }) => !previous.spec.on })`, true, 1, /Simulator +confirmed/],
+  ["always({ ...about, check: (_, context) => !context.previous })", false, 64, /"each" must name a change/],
   ["always({ ...about, check: (_, { at_ms }) => at_ms < 5 })", false, 64, /claim reads at_ms/],
   ['always({ ...about, each: "bulbs.example.com", check: () => true })', false, 64, /is about bulbs.example.com/],
   ["sometimes(about)", false, 64, /state its negation/]

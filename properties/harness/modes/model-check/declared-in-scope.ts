@@ -37,6 +37,7 @@ const readerFor = ({ id }: Property, kinds: ReadonlyMap<string, string>): Reader
     object: (object) => object,
     call: (callback) => callback(),
     refuse: (what) => {
+      if (what === "previous") throw new Error(`${id} reads previous, so "each" must name a change, as "pods.updated"`)
       throw new Error(`${id} reads ${what}, but a scope has only the present objects`)
     }
   }
