@@ -7,7 +7,7 @@
  */
 import type { Caches } from "#model/caches.ts"
 import { patched, type Stored } from "#model/composition/requests.ts"
-import type { CommitProperty, Moment, RuleProperty } from "#model/composition/scope.ts"
+import type { CommitProperty, Moment, RuleProperty, StateProperty } from "#model/composition/scope.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
 import type { Property } from "#properties/framework/property.ts"
@@ -25,6 +25,8 @@ import { unfaithfulFieldIn } from "#harness/model-check/declared/unfaithful-fiel
 interface Case {
   readonly problem: string | undefined
 }
+
+const noProblem: Case = { problem: undefined }
 
 /** The API server returns these counts also before a controller has written them. The model leaves them out. */
 const requiredCounts: Readonly<Record<string, ReadonlyArray<string>>> = {
@@ -81,7 +83,7 @@ const caseOf = (property: Property, subject: ApiObject, context: StateContext): 
   if (property.kind === "sometimes") return { problem: `${nameOf(subject)} reaches it` }
   const unchecked = property.kind === "leadsTo" ? "meets the premise for ever" : true
   const checked = check?.(subject, context) ?? unchecked
-  if (checked === true) return { problem: undefined }
+  if (checked === true) return noProblem
   if (typeof checked === "object" && !isViolation(checked)) return undefined
   const found = checked === false ? `violates "${property.says}"` : isViolation(checked) ? checked.found : checked
   return { problem: `${nameOf(subject)} ${found}` }
@@ -168,4 +170,18 @@ export const searchedProperty = (property: Property, reads: Reader, readsPreviou
   const each = listOf(given).map(inScope)
   const isAboutChanges = readsPrevious || each.some((name) => name !== resourceIn(name))
   return isAboutChanges ? ofCommits(property, each, reads) : ofStates(property, each, reads)
+}
+
+/** True for a result of `withoutPath`. */
+export const isSometimes = (property: RuleProperty): boolean => "isSometimes" in property
+
+/**
+ * The searched form of a `sometimes` reports its first case as a problem, so that the search ends with the path to it.
+ * The result only counts its cases, and so can be searched beside other properties.
+ */
+export const withoutPath = (sometimes: RuleProperty): RuleProperty & { readonly isSometimes: true } => {
+  if (sometimes.kind === "commit") {
+    return { ...sometimes, isSometimes: true, judge: (commit, moment) => sometimes.judge(commit, moment) && noProblem }
+  }
+  return { ...(sometimes as StateProperty), isSometimes: true, problem: () => undefined }
 }

@@ -6,7 +6,7 @@ import type { Selection } from "#model/events/expectation.ts"
 import type { ApiObject } from "#model/kinds.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { listOf } from "#properties/framework/property/declaration.ts"
-import { declarationOf, resourceIn, searchedProperty } from "#harness/model-check/declared/properties.ts"
+import { declarationOf, resourceIn, searchedProperty, withoutPath } from "#harness/model-check/declared/properties.ts"
 import { type Reader, type ReadOptions, UnplannedRead, WatchedReads } from "#harness/model-check/declared/reads.ts"
 import {
   type UnfaithfulField,
@@ -44,7 +44,6 @@ const lookUpsOf = ({ contextReads = [] }: OwnProperty): ReadonlyArray<string> =>
 
 export const whyUnsearchable = (property: Property): string | undefined => {
   if (declarationOf(property) === undefined) return "it reads the events of a run, which the search does not have"
-  if (property.kind === "sometimes") return "it is a sometimes, which needs the runs of check -f"
   const lacking =
     resourcesOf(property).find((resource) => !Object.hasOwn(kinds, resource)) ??
     furtherResourcesOf(property).find((resource) => !readable.has(resource))
@@ -125,6 +124,7 @@ export const propertyInSearch = (property: OwnProperty, setting: Setting): RuleP
     expectation && unfaithfulFieldIn(expectation.source, resourcesOf(property)[0]!, setting.hasMinReady)
   if (unfaithful !== undefined) setting.onGap(fieldGap(property, unfaithful))
   const searched = searchedProperty(property, readerFor(property, setting), contextReads.includes("previous"))
+  if (property.kind === "sometimes") return withoutPath(searched)
   if (searched.kind !== "eventually") return searched
   // A run of the simulator ends only after its lost node has returned.
   return { ...searched, applies: (moment: Moment) => hasAllMachines(moment) && searched.applies!(moment) }

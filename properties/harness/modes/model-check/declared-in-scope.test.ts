@@ -1,4 +1,4 @@
-/** The properties of `always`, `eventually` and `leadsTo` in a user's scope. */
+/** The properties of `always`, `sometimes`, `eventually` and `leadsTo` in a user's scope. */
 import { expect, it } from "vitest"
 import { inProcess } from "#properties/testing/cli.ts"
 import { enterFileTree } from "#properties/testing/file-tree.ts"
@@ -36,7 +36,9 @@ it.each([
   ["always({ ...about, check: (_, context) => !context.previous })", false, 64, /"each" must name a change/],
   ["always({ ...about, check: (_, { at_ms }) => at_ms < 5 })", false, 64, /claim reads at_ms/],
   ['always({ ...about, each: "bulbs.example.com", check: () => true })', false, 64, /is about bulbs.example.com/],
-  ["sometimes(about)", false, 64, /state its negation/]
+  ["sometimes({ ...about, while: (lamp) => lamp.spec.on })", false, 0, /held +sometimes +claim/],
+  [`sometimes({ ...about, ${updates}, while: (lamp) => !lamp.spec.on })`, true, 0, /held +sometimes +claim/],
+  [`sometimes({ ...about, ${updates}, while: (lamp) => !lamp.spec.on })`, false, 5, /no reachable state of the scope/]
 ])("%s, with blinks %s", async (property, blinks, status, text) => {
   enterFileTree({ "lamp.ts": moduleOf(property, blinks) })
   const ended = await inProcess("model-check", "--file", "lamp.ts")

@@ -1,4 +1,4 @@
-/** Gives a user's scope the properties of `always`, `leadsTo` and `eventually`. They read the scope's objects. */
+/** Gives a user's scope the properties of `always`, `sometimes`, `leadsTo` and `eventually`. */
 import type { Caches } from "#model/caches.ts"
 import { isCustomKind } from "#model/composition/requests.ts"
 import type { RuleProperty, RuleScope } from "#model/composition/scope.ts"
@@ -6,7 +6,7 @@ import { isResource } from "#model/kinds.ts"
 import type { Property } from "#properties/framework/property.ts"
 import { listOf } from "#properties/framework/property/declaration.ts"
 import { callbacksOf } from "#properties/framework/property/observation.ts"
-import { resourceIn, searchedProperty } from "#harness/model-check/declared/properties.ts"
+import { resourceIn, searchedProperty, withoutPath } from "#harness/model-check/declared/properties.ts"
 import type { Reader } from "#harness/model-check/declared/reads.ts"
 import { apiResourceOf } from "#harness/modes/model-check/simulation/objects.ts"
 
@@ -19,8 +19,7 @@ const customKindsIn = ({ movers, objects }: RuleScope<unknown>): ReadonlyMap<str
 }
 
 export function* problemsOfDeclared(property: Property, scope: RuleScope<unknown>): Generator<string> {
-  const { id, kind } = property
-  if (kind === "sometimes") yield `${id} is a sometimes; state its negation with always, and read the counterexample`
+  const { id } = property
   if (property.assume !== undefined) yield `${id} has "assume", but the scope decides which faults and changes happen`
   const { each = "events" } = callbacksOf(property) ?? {}
   for (const name of listOf(each).map(resourceIn)) {
@@ -47,8 +46,10 @@ const readerFor = ({ id }: Property, kinds: ReadonlyMap<string, string>): Reader
 export const withSearchedProperties = (scope: RuleScope<Property | RuleProperty>): RuleScope => {
   if (!scope.properties.some(isDeclared)) return scope as RuleScope
   const kinds = customKindsIn(scope)
-  const properties = scope.properties.map((property) =>
-    isDeclared(property) ? searchedProperty(property, readerFor(property, kinds)) : property
-  )
+  const properties = scope.properties.map((property) => {
+    if (!isDeclared(property)) return property
+    const searched = searchedProperty(property, readerFor(property, kinds))
+    return property.kind === "sometimes" ? withoutPath(searched) : searched
+  })
   return { ...scope, properties }
 }

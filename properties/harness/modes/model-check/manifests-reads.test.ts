@@ -14,7 +14,7 @@ const modelCheck = (declaration: string, items: ReadonlyArray<object>, helper = 
   enterFileTree({
     "app.yaml": JSON.stringify({ apiVersion: "v1", kind: "List", items }),
     "mine.ts": `
-      import { always } from "plimsoll"
+      import { always, sometimes } from "plimsoll"
       const helper = ${helper}
       const about = { id: "mine.claim", says: "it is true", each: "pods" }
       export const claim = ${declaration}`
@@ -77,4 +77,12 @@ it.each([
 it("takes no word of a callback for a read", async () => {
   const check = '({ spec }) => spec.containers.length === 1 || "has two containers now, in each phase"'
   expect(await modelCheck(`always({ ...about, check: ${check} })`, [web])).toMatchObject({ status: 0 })
+})
+
+it.each([
+  [2, 0, /^held/m],
+  [9, 5, /mine.claim was never exercised: no state or step had its premise/]
+])("decides whether there are sometimes %i pods", async (count, status, text) => {
+  const declaration = `sometimes({ ...about, while: (_, { now }) => now.pods.all().length === ${count} })`
+  expect(await modelCheck(declaration, [web])).toMatchObject({ status, stdout: expect.stringMatching(text) })
 })

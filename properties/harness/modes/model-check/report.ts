@@ -55,8 +55,12 @@ const scopeFact = (searched: Searched): Fact => {
   ]
 }
 
-const reasonOf = ({ premises }: Verdict): string => {
+const isUnreached = ({ kind, premises }: Verdict): boolean => kind === "sometimes" && premises === 0
+
+const reasonOf = (verdict: Verdict): string => {
+  const { premises } = verdict
   if (premises === undefined) return "the search ended before it was decided"
+  if (isUnreached(verdict)) return "no reachable state of the scope meets its premise"
   return premises === 0 ? "no reachable state satisfies its `from`" : "the search lacks something that can decide it"
 }
 
@@ -136,11 +140,15 @@ export const modelReport = (searched: ReadonlyArray<Searched>, file: string | un
   const ofEndless = searched.flatMap(({ endless = [], scope }) =>
     endless.map((id) => `${id} is undecided, because the writes of the scope ${scope} may never end; check settles`)
   )
+  const ofUnreached = searched.flatMap(({ scope, verdicts }) =>
+    verdicts.filter(isUnreached).map(({ id }) => `no reachable state of the scope ${scope} meets the premise of ${id}`)
+  )
   return {
     claims: searched.flatMap(claimsOf),
     findings,
     undecided: [
       ...ofEndless,
+      ...ofUnreached,
       ...(isUndecided ? [`the search could not decide ${plural(unknown, "property", "properties")}`] : []),
       ...doubts,
       ...ofIdle

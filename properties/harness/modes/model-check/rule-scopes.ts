@@ -2,6 +2,7 @@
 import { settles } from "#model/composition/properties.ts"
 import type { RuleProperty, RuleScope } from "#model/composition/scope.ts"
 import type { Sliced } from "#harness/processes/slices.ts"
+import { isSometimes } from "#harness/model-check/declared/properties.ts"
 import type { Counterexample, Report, Verdict } from "#harness/model-check/explore.ts"
 import {
   type RuleSearchOptions,
@@ -20,8 +21,10 @@ export const isRuleScope = (value: unknown): value is RuleScope => {
   return typeof name === "string" && [movers, objects, properties, sequences].filter(Array.isArray).length >= 3
 }
 
-export const claimKindOf = ({ kind }: RuleProperty): "always" | "leadsTo" =>
-  kind === "eventually" ? "leadsTo" : "always"
+export const claimKindOf = (property: RuleProperty): Verdict["kind"] => {
+  if (isSometimes(property)) return "sometimes"
+  return property.kind === "eventually" ? "leadsTo" : "always"
+}
 
 const counterexampleOf = (property: RuleProperty, { loop, path, problem }: RuleViolation): Counterexample => {
   const moves = path.map((step) => ({ action: pathStepText(step), changed: {} }))
@@ -81,7 +84,7 @@ export function* searchRuleScope(given: RuleScope, options: RuleSearchOptions, i
     const known = { id, says, sentence: says, kind: claimKindOf(property) }
     if (violation !== undefined)
       return { ...known, verdict: "broken", counterexample: counterexampleOf(property, violation) }
-    return complete
+    return complete || (isSometimes(property) && premises > 0)
       ? { ...known, verdict: premises > 0 ? "holds" : "unknown", premises }
       : { ...known, verdict: "unknown" }
   })
