@@ -2,7 +2,7 @@
 import { createRequire } from "node:module"
 import type { Page } from "playwright-core"
 
-export { launchBrowser, type OpenedPage, openPage } from "#harness/dev/bench/browser.ts"
+export { launchBrowser, type OpenedPage, openPage } from "#properties/testing/chromium.ts"
 
 /** The page's violations of WCAG 2 AA, as axe finds them. */
 export const accessibilityViolations = async (page: Page): Promise<ReadonlyArray<string>> => {

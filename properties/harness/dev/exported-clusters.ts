@@ -1,4 +1,4 @@
-/** Writes small clusters as `kubectl get -o json` exports them, for the tests and the benchmark of the forecast. */
+/** Writes small clusters as `kubectl get -o json` exports them, for the tests of the forecast. */
 import { mkdtempSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"

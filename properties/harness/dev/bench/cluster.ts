@@ -31,7 +31,7 @@ const operations = (): ReadonlyArray<Operation> => {
   return [...created, ...scaled]
 }
 
-export const standardRun = (seed: number): RunInput => {
+const standardRun = (seed: number): RunInput => {
   const ops = operations()
   const safety_ms = minutes * 60_000
   return {

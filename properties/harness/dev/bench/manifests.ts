@@ -2,7 +2,6 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
-import { launcherOf } from "#harness/dev/bench/campaign.ts"
 import { type Measured, slowdownInTurns_max } from "#harness/dev/bench/measured.ts"
 import { measureProcess } from "#harness/dev/bench/process.ts"
 import { packageFile } from "#harness/package-files.ts"
@@ -39,7 +38,8 @@ const costOf = (checkout: string, file: string, generated: number, directory: st
     "--out",
     mkdtempSync(join(directory, "out-"))
   ]
-  const { cpu_s, stdout } = measureProcess([launcherOf(checkout), "check", "-f", file, ...flags], budget_s)
+  const launcher = join(checkout, "properties", "plimsoll.js")
+  const { cpu_s, stdout } = measureProcess([launcher, "check", "-f", file, ...flags], budget_s)
   const { runs, verdict } = JSON.parse(stdout) as { runs: number; verdict: string }
   if (verdict !== "held")
     throw new Error(`${checkout}: the verdict on ${file} is ${verdict}, so its runs are incomplete`)

@@ -45,16 +45,16 @@ const entries = (): ReadonlyArray<Entry> => {
 /** The first core on which this process may run. */
 const firstCore = (): string => /^\d+/.exec(allowedCores())![0]
 
-export const startWorker = (checkout: string, file = "paired-worker.ts"): ChildProcess => {
+const startWorker = (checkout: string): ChildProcess => {
   // Both get this release's settings. With V8's defaults, equal builds differ by more than the bound.
   const node = [process.execPath, ...workerGcFlags()]
-  const worker = packageFile(`properties/harness/dev/bench/${file}`)
+  const worker = packageFile("properties/harness/dev/bench/paired-worker.ts")
   return spawn("taskset", ["--cpu-list", firstCore(), ...node, worker, checkout], {
     stdio: ["ignore", "inherit", "inherit", "ipc"]
   })
 }
 
-export const costIn = async (worker: ChildProcess, task: object): Promise<Cost> => {
+const costIn = async (worker: ChildProcess, task: object): Promise<Cost> => {
   const replied = new AbortController()
   const { signal } = replied
   worker.send(task)

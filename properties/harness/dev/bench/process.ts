@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process"
 import { readFileSync } from "node:fs"
 
-/** The CPU time after which a large run is stopped. All of openb needs over half of it on a slow machine. */
+/** The CPU time after which a large run is stopped. */
 export const largeBudget_s = 60 * 60
 
 export interface Usage {

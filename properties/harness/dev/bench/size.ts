@@ -65,7 +65,3 @@ export const sizeBench = (nodes: number): ReadonlyArray<Measured> => {
   return [...small.rows, ...large.rows, { name: "CPU time per pod / that at a tenth of the size",
     value: large.perPod_ms / small.perPod_ms, unit: "ratio", most: 2 }]
 }
-
-/** Shows how far a run of Kubernetes' largest supported cluster gets. It has no bounds, because none has finished. */
-export const sizeLimitBench = (): ReadonlyArray<Measured> =>
-  sizeBench(5_000).map(({ name, unit, value }) => ({ name, value, unit }))

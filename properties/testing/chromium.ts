@@ -5,8 +5,12 @@ import { pathToFileURL } from "node:url"
 import { type Browser, chromium, type Page } from "playwright-core"
 
 export const launchBrowser = (): Promise<Browser> => {
-  const executablePath = process.env["CHROMIUM"] ??
-    (process.env["PATH"] ?? "").split(delimiter).map((directory) => join(directory, "chromium")).find(existsSync)
+  const executablePath =
+    process.env["CHROMIUM"] ??
+    (process.env["PATH"] ?? "")
+      .split(delimiter)
+      .map((directory) => join(directory, "chromium"))
+      .find(existsSync)
   if (executablePath === undefined) throw new Error("no chromium is on PATH: run .ci/install-tools, or set CHROMIUM")
   return chromium.launch({ executablePath, args: ["--disable-gpu", "--disable-quic", "--disable-sync"] })
 }
@@ -19,7 +23,9 @@ export interface OpenedPage {
 
 /** Opens a file in a window of a laptop's size. `fragment` begins with "#". */
 export const openPage = async (
-  browser: Browser, file: string, { colorScheme = "light" as "light" | "dark", fragment = "" } = {}
+  browser: Browser,
+  file: string,
+  { colorScheme = "light" as "light" | "dark", fragment = "" } = {}
 ): Promise<OpenedPage> => {
   const page = await browser.newPage({ viewport: { width: 1440, height: 860 }, colorScheme })
   const problems: Array<string> = []
