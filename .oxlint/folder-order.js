@@ -13,6 +13,7 @@ const rows = [
   ["main", "library"],
   harness("cli", "library"),
   harness("dev"),
+  harness("detection"),
   mode("store"),
   mode("component"),
   mode("controller"),

@@ -19,7 +19,7 @@ interface Subject {
 }
 
 const simulator = ["{model,impl}/**/*", "properties/*", "properties/!(cases|harness)/**/*", `${harness}/run/*`]
-const strength = "properties/{cases,harness/dev/strength}/**/*"
+const strength = "properties/{cases,harness/detection,harness/dev/strength}/**/*"
 
 /** The tests of other areas that a change concerns. */
 export const subjects: ReadonlyArray<Subject> = [
@@ -34,6 +34,7 @@ export const subjects: ReadonlyArray<Subject> = [
     tests: [...simulator, strength, `${harness}/modes/judge/check/*`]
   },
   { changed: "properties/{application,framework}/**", tests: [`${harness}/{search/guided,modes/manifests}/*`] },
+  { changed: `${harness}/detection/**`, tests: [`${harness}/dev/strength/**/*`] },
   { changed: "properties/cases/**", tests: [strength, `${harness}/modes/component/suite*`] },
   { changed: `${harness}/{*.ts,!(dev|external|modes|spec)/**}`, tests: [`${harness}/{cli,library}/**/*`] },
   { changed: `${harness}/{manifests,scenario}/**`, tests: [`${harness}/modes/{manifests,scenario}/**/*`] },

@@ -5,7 +5,7 @@ import type { Line } from "#model/events.ts"
 import { properties } from "#properties/kubernetes/all.ts"
 import { generateWholeRun } from "#harness/generate.ts"
 import { judging, record } from "#harness/options/checks.ts"
-import { mutationTest, type Score } from "#harness/dev/strength/trace-mutation.ts"
+import { mutationTest, type Score } from "#harness/detection/trace-mutation.ts"
 import { decodeTrace } from "#traces/format.ts"
 
 /** The trace of the seed's first small run that held. */

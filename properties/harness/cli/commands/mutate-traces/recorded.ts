@@ -8,8 +8,8 @@ import type { TeethFlags } from "#harness/cli/commands/mutate-traces/flags.ts"
 import { percent } from "#harness/report/terminal.ts"
 import { recordsIn } from "#harness/files/records.ts"
 import { fileKindOf } from "#harness/files/file-kind.ts"
-import { type RecordedResult, mutationTestRecordings } from "#harness/dev/strength/trace-mutation/recorded.ts"
-import type { Recorded } from "#harness/dev/strength/trace-mutation/recorded-history.ts"
+import { type RecordedResult, mutationTestRecordings } from "#harness/detection/trace-mutation/recorded.ts"
+import type { Recorded } from "#harness/detection/trace-mutation/recorded-history.ts"
 
 const required = 0.95
 const requiredOfKind = 0.8

@@ -10,7 +10,7 @@ import { readTrace } from "#harness/saved/stored.ts"
 import type { TeethFlags } from "#harness/cli/commands/mutate-traces/flags.ts"
 import { percent } from "#harness/report/terminal.ts"
 import { generateWholeRun } from "#harness/generate.ts"
-import { mutationTest, type MutationResult } from "#harness/dev/strength/trace-mutation.ts"
+import { mutationTest, type MutationResult } from "#harness/detection/trace-mutation.ts"
 import { decodeTrace } from "#traces/format.ts"
 
 const required = 0.9

@@ -4,8 +4,8 @@ import { Chance } from "#impl/sim/draws.ts"
 import { charts } from "#model/cluster.ts"
 import { properties as all } from "#properties/kubernetes/all.ts"
 import { recordedOnly } from "#properties/kubernetes/recorded-only.ts"
-import { mutationTestRecordings } from "#harness/dev/strength/trace-mutation/recorded.ts"
-import type { RecordedLine } from "#harness/dev/strength/trace-mutation/recorded-history.ts"
+import { mutationTestRecordings } from "#harness/detection/trace-mutation/recorded.ts"
+import type { RecordedLine } from "#harness/detection/trace-mutation/recorded-history.ts"
 import { realRecords, recordings } from "#traces/fixtures/real.ts"
 
 const judging = { charts, properties: [...all, ...recordedOnly] }

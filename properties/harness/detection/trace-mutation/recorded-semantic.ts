@@ -3,7 +3,7 @@
  * the rest of the recording.
  */
 import { edited, editedAt, type Mutator, nameOf, type RecordedHistory, withoutAll } from
-  "#harness/dev/strength/trace-mutation/recorded-history.ts"
+  "#harness/detection/trace-mutation/recorded-history.ts"
 
 const isOf = (history: RecordedHistory, place: number, resource: string, type?: string): boolean =>
   history.lines[place]!.resource === resource && (type === undefined || history.lines[place]!.type === type)

@@ -3,11 +3,11 @@ import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
 import { properties as all } from "#properties/kubernetes/all.ts"
 import { recordedOnly } from "#properties/kubernetes/recorded-only.ts"
-import { mutators, rejected, mutationTestRecordings } from "#harness/dev/strength/trace-mutation/recorded.ts"
-import { whyEquivalent } from "#harness/dev/strength/trace-mutation/recorded-equivalence.ts"
+import { mutators, rejected, mutationTestRecordings } from "#harness/detection/trace-mutation/recorded.ts"
+import { whyEquivalent } from "#harness/detection/trace-mutation/recorded-equivalence.ts"
 import {
   type RecordedLine, RecordedHistory, applyMutant
-} from "#harness/dev/strength/trace-mutation/recorded-history.ts"
+} from "#harness/detection/trace-mutation/recorded-history.ts"
 
 const judging = { charts, properties: [...all, ...recordedOnly] }
 const at = (second: number): string => new Date(Date.UTC(2026, 0, 1, 0, 0, second)).toISOString()

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest"
 import { charts } from "#model/cluster.ts"
 import type { Line } from "#model/events.ts"
-import { Equivalence } from "#harness/dev/strength/trace-mutation/equivalence.ts"
-import type { Kind, Mutant } from "#harness/dev/strength/trace-mutation/mutate.ts"
+import { Equivalence } from "#harness/detection/trace-mutation/equivalence.ts"
+import type { Kind, Mutant } from "#harness/detection/trace-mutation/mutate.ts"
 
 const actor = "controller-manager/0"
 type KeyEvent = "key.added" | "key.taken" | "key.done"

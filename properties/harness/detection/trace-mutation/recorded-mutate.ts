@@ -4,8 +4,8 @@
  */
 import {
   edited, editedAt, type Mutator, nameOf, type RecordedHistory, type RecordedLine, revisionOf, withoutAll
-} from "#harness/dev/strength/trace-mutation/recorded-history.ts"
-import type { Pick } from "#harness/dev/strength/trace-mutation/mutate.ts"
+} from "#harness/detection/trace-mutation/recorded-history.ts"
+import type { Pick } from "#harness/detection/trace-mutation/mutate.ts"
 
 const whatOf = (line: RecordedLine): string => `${line.type} ${nameOf(line)} ${revisionOf(line)}`
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest"
 import type { Line } from "#model/events.ts"
-import { kinds, mutantAt, vocabularyOf, type Kind, type Pick } from "#harness/dev/strength/trace-mutation/mutate.ts"
+import { kinds, mutantAt, vocabularyOf, type Kind, type Pick } from "#harness/detection/trace-mutation/mutate.ts"
 
 type Told = Partial<Omit<Line, "event">> & { readonly event: Line["event"] }
 const line = (seq: number, at_ms: number, { event, ...more }: Told): Line => ({

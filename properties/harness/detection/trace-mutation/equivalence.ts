@@ -13,7 +13,7 @@
 import { initialTransition, type AnyStateMachine } from "xstate"
 import type { Line } from "#model/events.ts"
 import { equal } from "#model/objects/equality.ts"
-import type { Mutant } from "#harness/dev/strength/trace-mutation/mutate.ts"
+import type { Mutant } from "#harness/detection/trace-mutation/mutate.ts"
 
 const instanceOf = (line: Line): string => `${line.actor} ${line.chart} ${line.entity}`
 

@@ -13,13 +13,13 @@ import { Order } from "#harness/recordings/read/order.ts"
 import { RecordingReader } from "#harness/recordings/read/formats/recording.ts"
 import type { Need } from "#properties/framework/required-events.ts"
 import type { Property } from "#properties/framework/property.ts"
-import { whyEquivalent } from "#harness/dev/strength/trace-mutation/recorded-equivalence.ts"
-import { semanticMutators } from "#harness/dev/strength/trace-mutation/recorded-semantic.ts"
-import { ofEvents } from "#harness/dev/strength/trace-mutation/recorded-mutate.ts"
+import { whyEquivalent } from "#harness/detection/trace-mutation/recorded-equivalence.ts"
+import { semanticMutators } from "#harness/detection/trace-mutation/recorded-semantic.ts"
+import { ofEvents } from "#harness/detection/trace-mutation/recorded-mutate.ts"
 import {
   type Mutator, type Mutant, type Recorded, RecordedHistory, applyMutant
-} from "#harness/dev/strength/trace-mutation/recorded-history.ts"
-import type { Pick } from "#harness/dev/strength/trace-mutation/mutate.ts"
+} from "#harness/detection/trace-mutation/recorded-history.ts"
+import type { Pick } from "#harness/detection/trace-mutation/mutate.ts"
 
 export const mutators: Readonly<Record<string, Mutator>> = { ...ofEvents, ...semanticMutators }
 

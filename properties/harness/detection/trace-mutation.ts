@@ -9,10 +9,10 @@ import type { Line } from "#model/events.ts"
 import { Conformance } from "#harness/checks/conformance.ts"
 import { Monitors } from "#harness/checks/monitors.ts"
 import type { Property } from "#properties/framework/property.ts"
-import { Equivalence } from "#harness/dev/strength/trace-mutation/equivalence.ts"
+import { Equivalence } from "#harness/detection/trace-mutation/equivalence.ts"
 import {
   kinds, mutantAt, vocabularyOf, type Kind, type Mutant, type Pick
-} from "#harness/dev/strength/trace-mutation/mutate.ts"
+} from "#harness/detection/trace-mutation/mutate.ts"
 
 export interface Options {
   readonly charts: Readonly<Record<string, AnyStateMachine>>

@@ -3,7 +3,7 @@
  * returns its reason for the report. Every other mutant should be detected.
  */
 import { isEvent, type Mutant, type RecordedLine, revisionOf, type RecordedHistory, uidOf } from
-  "#harness/dev/strength/trace-mutation/recorded-history.ts"
+  "#harness/detection/trace-mutation/recorded-history.ts"
 
 type Rule = (mutant: Mutant, history: RecordedHistory, line: RecordedLine) => string | undefined
 

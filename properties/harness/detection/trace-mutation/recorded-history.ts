@@ -1,5 +1,5 @@
 /** A recording prepared for mutation: its parsed lines, and the watch events of each object in order. */
-import type { Pick } from "#harness/dev/strength/trace-mutation/mutate.ts"
+import type { Pick } from "#harness/detection/trace-mutation/mutate.ts"
 
 /** A line of a recording, parsed. */
 export interface RecordedLine {
