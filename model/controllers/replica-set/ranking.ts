@@ -72,12 +72,14 @@ export const deletionOrder = `The first of these in which two pods differ decide
   - It is not ready.
   - Its annotation controller.kubernetes.io/pod-deletion-cost is lower.
   - Its node has more related pods.
-  - It has been ready for less than a quarter as long.
+  - It has been ready for less time.
   - A container of it, or else a sidecar, has restarted more often.
-  - It is less than a quarter as old.
+  - It is younger.
 
-  Two pods that became ready at different but closer times tie. So do two that became ready at the same time, if another
-  pod became ready at a close one. A controller may compare all times exactly.`
+  A controller may treat two durations within a factor of 2 as equal, or compare all times exactly. The check does not
+  know the controller's clock exactly, so it calls two durations close up to a factor of 4, and accepts either pod then.
+  Two pods that became ready at different but close times tie. So do two that became ready at the same time, if another
+  pod became ready at a close one.`
 
 /** Says why `spared` should have been deleted before `victim`; undefined if the choice is valid. */
 const betterReason = (
