@@ -1,7 +1,6 @@
 /**
  * controllers/job/pods: reads a Job pod's tracking state, index, failure counts and finish time.
  * Source: pkg/controller/job {job_controller,indexed_job_utils,backoff_utils}.go, v1.36.
- * Deviates: The index and failure-count annotations of a pod are assumed to have been written by the Job controller.
  */
 import { isIndexed, type Job, trackingFinalizer } from "#model/objects/job.ts"
 import type { ContainerStatus, Pod } from "#model/objects/pod.ts"
@@ -21,10 +20,9 @@ export const replacesOnlyFailed = ({ spec }: Job): boolean => spec.podReplacemen
 export const hasFailed = (job: Job, pod: Pod): boolean => pod.status.phase === "Failed"
   || (!replacesOnlyFailed(job) && pod.metadata.deletionTimestamp !== undefined && pod.status.phase !== "Succeeded")
 
-/** NaN if the annotation is missing. */
-/** NaN unless the annotation is a decimal integer that is not negative. */
+/** NaN unless the annotation is a decimal int32 that is not negative (parseInt32). */
 const numberIn = ({ metadata: { annotations = {} } }: Pod, name: string): number =>
-  /^\+?\d+$/.test(annotations[name] ?? "") ? Number(annotations[name]) : NaN
+  /^\+?\d+$/.test(annotations[name] ?? "") && Number(annotations[name]) < 2 ** 31 ? Number(annotations[name]) : NaN
 /** The pod's completion index. Undefined if it is missing or not below spec.completions. */
 export const indexOf = (job: Job, pod: Pod): number | undefined => {
   const index = numberIn(pod, indexAnnotation)

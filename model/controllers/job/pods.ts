@@ -28,10 +28,10 @@ export const indexesIn = ({ spec: { completions = 0 } }: Job, text = ""): Readon
 
 export const isTracked = ({ metadata }: Pod): boolean => metadata.finalizers?.includes(trackingFinalizer) === true
 
-/** Go's strconv.Atoi accepts a plus sign. */
+/** Go's strconv.Atoi accepts a plus sign. Kubernetes ignores a number beyond int32. */
 export const numberIn = ({ metadata }: Pod, annotation: string): number | undefined => {
   const text = metadata.annotations?.[annotation] ?? ""
-  return /^\+?\d+$/.test(text) ? Number(text) : undefined
+  return /^\+?\d+$/.test(text) && Number(text) < 2 ** 31 ? Number(text) : undefined
 }
 
 /** Undefined unless the Job is Indexed and the pod has an index below spec.completions. */
