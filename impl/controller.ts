@@ -4,7 +4,8 @@
  * Level-triggered: event handlers only enqueue keys and lower expectations. A sync reads the informer caches, and the
  * rule's `plan`, a pure function, returns the writes to perform.
  * Deviates: A controller that waits to observe its own writes syncs again when the wait expires. Kubernetes'
- * controllers wait for the next event or resync.
+ * controllers wait for the next event or resync. No verdict rests on this, because every property is checked on the
+ * real run expectations-not-retried.
  */
 import { Effect, Result } from "effect"
 import { Client } from "#impl/client.ts"

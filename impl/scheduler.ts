@@ -2,11 +2,15 @@
  * kube-scheduler. Spec: model/scheduler.ts.
  *
  * One fiber runs the scheduling cycles, one after the other; each binding is a fiber of its own.
- * Deviates: The scheduler has no permit plugins or extenders. It writes a pod's volumes and then its ResourceClaims,
- * where Kubernetes writes them concurrently.
+ * Deviates: The scheduler has no permit plugins or extenders. No property sees this, because the default configuration
+ * of kube-scheduler has none either.
+ * Deviates: The scheduler writes a pod's volumes and then its ResourceClaims, where Kubernetes writes them
+ * concurrently. (row order-of-binding)
  * Deviates: A write of a pod's condition or nomination has a resourceVersion precondition, and a conflict ends it.
  * Kubernetes patches unconditionally, so it may mark a pod that is already bound as unschedulable.
+ * (row condition-of-bound-pod)
  * Deviates: A scheduling cycle never reuses the ranking of the previous, similar pod (`OpportunisticBatching`).
+ * (row scores-of-nodes)
  */
 import { Effect } from "effect"
 import { Client, make as makeClient } from "#impl/client.ts"

@@ -5,6 +5,7 @@
  * It corresponds to a CSI driver with external-provisioner, external-attacher and external-resizer, here combined in
  * one leader-elected process.
  * Deviates: The storage backend is reachable from every zone, whichever zone a volume declares.
+ * (row attach-in-other-zone)
  * Source: kubernetes-csi/sig-storage-lib-external-provisioner controller.go, external-attacher csi_handler.go, v4.
  */
 import { Effect } from "effect"

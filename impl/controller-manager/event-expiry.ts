@@ -2,7 +2,7 @@
  * Deletes each Event an hour after its last write.
  *
  * Deviates: The controller manager expires Events, and a new leader counts the hour from its start. In Kubernetes an
- * etcd lease removes them, whether or not they have finalizers.
+ * etcd lease removes them, whether or not they have finalizers. (row event-expiry)
  */
 import { Effect } from "effect"
 import { Events, events } from "#impl/client/events.ts"

@@ -4,7 +4,7 @@
  * Source: pkg/controller/controller_utils.go RealPodControl, statefulset/stateful_pod_control.go, deployment/sync.go,
  * job/job_controller.go, cronjob/cronjob_controllerv2.go, util/node/controller_utils.go, v1.36.
  * Deviates: Only the controllers of workloads and nodes write Events, and only about what they create, delete, scale,
- * finish or find not ready.
+ * finish or find not ready. (row events-of-controllers)
  */
 import { Effect } from "effect"
 import { Client } from "#impl/client.ts"

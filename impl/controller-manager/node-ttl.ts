@@ -2,7 +2,7 @@
  * Annotates each Node with the time for which its kubelet may cache ConfigMaps and Secrets.
  * Source: pkg/controller/ttl/ttl_controller.go, v1.36.
  * Deviates: The TTL follows from the number of Nodes when one of them changes. Kubernetes lowers it only after the
- * cluster has shrunk by a tenth more.
+ * cluster has shrunk by a tenth more. (row node-ttl-lowered-early)
  */
 import { Effect } from "effect"
 import { controller as make } from "#impl/controller.ts"

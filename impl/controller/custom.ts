@@ -2,7 +2,8 @@
  * controller/custom: the process that runs a user's controller, as controller-runtime's manager does. It installs the
  * definitions, fills the caches, and reconciles keys from a work queue.
  *
- * Deviates: A custom controller has one instance, without leader election, and no periodic resync.
+ * Deviates: A custom controller has one instance, without leader election, and no periodic resync. No verdict rests on
+ * this, because such a controller is the user's own code, and runs only in the simulator.
  */
 import { Effect, Result } from "effect"
 import { Client, make as makeClient } from "#impl/client.ts"

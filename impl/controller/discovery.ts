@@ -3,7 +3,9 @@
  *
  * Source: cmd/kube-controller-manager/app/core.go; pkg/controller/garbagecollector/garbagecollector.go Sync, v1.36.
  * Deviates: Controllers remember a deleted CustomResourceDefinition until their process ends.
+ * (row deleted-kind-remembered)
  * Deviates: In a cluster that serves users' programs, controllers discover a resource at once instead of polling.
+ * (row discovery-without-delay)
  */
 import { Effect } from "effect"
 import type { Services } from "#impl/controller.ts"

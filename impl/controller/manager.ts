@@ -4,6 +4,7 @@
  * Source: staging/src/k8s.io/controller-manager, the basis of both Kubernetes controller managers, v1.36.
  * Deviates: All controllers have one rate limit. Kubernetes gives the namespace controller 20 times that rate and 100
  * times that burst, and the garbage collector twice that rate. So namespaces are deleted more slowly here.
+ * (row namespace-deletion-pace)
  */
 import { Effect } from "effect"
 import { Client, make as makeClient } from "#impl/client.ts"

@@ -1,6 +1,7 @@
 /**
  * The labels of namespaces, for the components that evaluate pod affinity.
- * Deviates: The scheduler and the cluster autoscaler watch Namespaces only once a pod has a namespaceSelector.
+ * Deviates: The scheduler and the cluster autoscaler watch Namespaces only once a pod has a namespaceSelector. No
+ * property sees this, because only the terms of such a pod read the labels of Namespaces.
  */
 import type { Informer, Informers } from "#impl/informer.ts"
 import type { Namespace } from "#model/objects/namespace.ts"

@@ -1,9 +1,10 @@
 /**
  * controller/revisions: the ControllerRevisions of a StatefulSet or a DaemonSet, one for each of its templates.
  * Source: pkg/controller/history/controller_history.go, daemon/update.go constructHistory, v1.36.
- * Deviates: The hash of a revision is computed over JSON, so its name differs from that in a real cluster.
+ * Deviates: The hash of a revision is computed over JSON, so its name differs from that in a real cluster. No property
+ * sees this, because the hash is a generated name, which a property can only compare with another.
  * Deviates: A StatefulSet takes the data of a revision for a whole template. Kubernetes applies it as a patch, and so
- * also reuses a latest revision that has only a part of the template.
+ * also reuses a latest revision that has only a part of the template. (row partial-revision)
  */
 import { Effect, Result } from "effect"
 import type { Client } from "#impl/client.ts"

@@ -3,7 +3,7 @@
  * Source: pkg/controller/controller_utils.go, controller_ref_manager.go ClaimPods, AdoptPod, ReleasePod;
  * replicaset/replica_set.go slowStartBatch and manageReplicas, replica_set_utils.go updateReplicaSetStatus, v1.36.
  * Deviates: After a conflict, a status is not written to a new object of the same name. Adoption and release require
- * the object to be unchanged since it was observed; Kubernetes checks only its UID.
+ * the object to be unchanged since it was observed; Kubernetes checks only its UID. (row adoption-of-changed-object)
  */
 import { Effect, Result } from "effect"
 import type { Client } from "#impl/client.ts"

@@ -8,10 +8,13 @@
  * side always observes the other's write.
  * Source: pkg/controller/volume/attachdetach/reconciler/reconciler.go, statusupdater, v1.36.
  * Deviates: A volume is detached once its claim is gone. Kubernetes keeps it attached until the pod ends.
+ * (row detach-without-claim)
  * Deviates: A volume on a Node that was deleted before the controller started is detached only after six minutes.
+ * (row detach-from-earlier-node)
  * Deviates: An entry of `status.volumesAttached` without a PersistentVolume stays. Kubernetes removes it at its start.
+ * (row unknown-volume-stays-attached)
  * Deviates: If a detach is abandoned because the node still uses the volume, the volume stays out of
- * `status.volumesAttached` until a pod needs it there again. Kubernetes lists it again at once.
+ * `status.volumesAttached` until a pod needs it there again. Kubernetes lists it again at once. (row abandoned-detach)
  */
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
@@ -213,6 +216,7 @@ const act = (served: ReadonlyArray<string>) => (
     for (const nodeName of attachable) {
       if (attachments.some(({ spec }) => spec.nodeName === nodeName)) continue
       // Deviates: No FailedAttachVolume Event is written while a single-node volume is attached to another node.
+      // (row events-of-controllers)
       if (isForOneNode(volume) && attachments.some(parts.excludes)) continue
       yield* attach(sync, volume, nodeName)
       if (isForOneNode(volume)) break

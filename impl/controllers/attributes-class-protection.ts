@@ -4,6 +4,7 @@
  *
  * Source: pkg/controller/volume/vacprotection/vac_protection_controller.go, v1.36.
  * Deviates: The controller patches the finalizers of a VolumeAttributesClass, where Kubernetes updates the object.
+ * (row attributes-class-patched)
  */
 import { Effect } from "effect"
 import { controller as make, type ObjectChange } from "#impl/controller.ts"

@@ -4,6 +4,7 @@
  *
  * Deviates: An instance is looked up by its Node's name, which the simulated cloud never reuses. Kubernetes uses
  * `spec.providerID` once that is set. A conflicting taint write is retried in the next pass instead of at once.
+ * (row instance-by-name)
  */
 import { Effect } from "effect"
 import { inSync } from "#impl/client/current-sync.ts"

@@ -4,7 +4,7 @@
  *
  * Source: staging/src/k8s.io/cloud-provider/controllers/node/node_controller.go syncNode, v0.36.
  * Deviates: The cloud node controller leaves addresses to the kubelet, sets no region label, and reconciles no labels
- * after initialization.
+ * after initialization. (row node-labels-not-reconciled)
  */
 import { Effect, Schedule } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"

@@ -2,8 +2,10 @@
  * cron-job: creates a Job for the latest scheduled time that has passed, and deletes old finished Jobs.
  *
  * Source: pkg/controller/cronjob/cronjob_controllerv2.go, utils.go, v1.36.
- * Deviates: The CronJob controller finds its Jobs by the owner's uid, not its name; retries a failed deletion of an old
- * Job; and annotates a Job with its scheduled time in UTC.
+ * Deviates: The CronJob controller finds its Jobs by the owner's uid, not its name. (row jobs-of-earlier-cron-job)
+ * Deviates: The CronJob controller retries a failed deletion of an old Job. No verdict rests on this, because every
+ * property is checked on the real run old-job-kept.
+ * Deviates: A Job is annotated with its scheduled time in UTC. (row scheduled-time-in-utc)
  */
 import { Effect, Result } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"

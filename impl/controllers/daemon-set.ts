@@ -4,8 +4,9 @@
  * Source: pkg/controller/daemon/daemon_controller.go syncDaemonSet, update.go, v1.36.
  * Deviates: A DaemonSet's sync deletes before it creates, and takes a step of the rolling update only if it has nothing
  * else to create or delete. The step takes nodes in the cache's order; Kubernetes takes them in random order.
+ * (row daemon-set-write-order)
  * Deviates: A DaemonSet syncs at the moment when a pod becomes available. Kubernetes waits for a whole minReadySeconds
- * after each sync.
+ * after each sync. (row daemon-set-availability-timer)
  */
 import { Effect } from "effect"
 import { BackOff } from "#impl/keyed-backoff.ts"

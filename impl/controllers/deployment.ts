@@ -4,13 +4,18 @@
  * Each sync takes one kind of step and then updates the status. The resulting ReplicaSet events trigger the next sync.
  * Source: pkg/controller/deployment/deployment_controller.go syncDeployment, sync.go, rolling.go, recreate.go, v1.36.
  * Deviates: The Deployment controller ignores the deprecated rollback annotation: a rollback is a change of the
- * template, as `kubectl rollout undo` makes it. A failing key is retried without limit, even in a terminating
- * namespace, and a failed scale-down of an old ReplicaSet fails the sync; Kubernetes ignores that failure.
+ * template, as `kubectl rollout undo` makes it. No verdict rests on this, because the table of fields lists the
+ * annotation as not modelled.
+ * Deviates: A failing Deployment is retried without limit, even in a terminating namespace. No verdict rests on this,
+ * because every property is checked on the real run deployment-abandoned.
+ * Deviates: A failed scale-down of an old ReplicaSet fails the sync; Kubernetes ignores that failure.
+ * (row deployment-sync)
  * Deviates: A Deployment's sync continues from the response to each status write; Kubernetes keeps its cached copy, so
- * its next write conflicts and is retried. From 1.35 on, a Recreate Deployment syncs after each pod's removal, not
- * only after the last one.
+ * its next write conflicts and is retried. From 1.35 on, a Recreate Deployment syncs after each pod's removal, not only
+ * after the last one. (row deployment-sync)
  * Deviates: When creating the new ReplicaSet fails with AlreadyExists and the cached one is the Deployment's own, the
  * Deployment gets its revision annotation in the next sync; getNewReplicaSet sets it in the same one.
+ * (row deployment-sync)
  */
 import { Effect, Result } from "effect"
 import { byController, controller as make, controllerOf, type Seen, type Services } from "#impl/controller.ts"

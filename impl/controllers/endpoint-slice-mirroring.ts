@@ -4,7 +4,7 @@
  *
  * Source: pkg/controller/endpointslicemirroring/{endpointslicemirroring_controller,reconciler,utils}.go, v1.36.
  * Deviates: Each subset of an Endpoints object gets its own mirrored slices, where Kubernetes first regroups the
- * addresses by port. The slices of deleted Endpoints are left to the garbage collector.
+ * addresses by port. The slices of deleted Endpoints are left to the garbage collector. (row mirrored-subsets)
  */
 import { Effect } from "effect"
 import { controller as make, controllerOf } from "#impl/controller.ts"

@@ -3,8 +3,9 @@
  *
  * Source: pkg/controller/endpointslice/endpointslice_controller.go; staging/src/k8s.io/endpointslice/reconciler.go,
  * v1.36.
- * Deviates: The EndpointSlice controller writes no hints for the annotation topology-mode. A Service is not dropped
- * from the queue after 15 consecutive failures.
+ * Deviates: The EndpointSlice controller writes no hints for the annotation topology-mode. No verdict rests on this,
+ * because the table of fields lists the annotation as not modelled.
+ * Deviates: A Service is not dropped from the queue after 15 consecutive failures. (row retries-without-limit)
  */
 import { Effect } from "effect"
 import { type ApiError, hasCause } from "#impl/client/errors.ts"
@@ -60,6 +61,7 @@ const create = (
 /**
  * Every update of a terminating pod affects its endpoint. After a new list, `before` can be a namesake of the pod.
  * Deviates: Kubernetes does not compare the UIDs, and notices a namesake only by one of the other differences.
+ * (row endpoint-of-namesake)
  */
 export const hasChanged = (before: Pod, pod: Pod): boolean => pod.metadata.deletionTimestamp !== undefined
   || before.metadata.uid !== pod.metadata.uid

@@ -4,7 +4,8 @@
  *
  * Source: pkg/controller/volume/ephemeral/controller.go, v1.36.
  * Deviates: If the claim of a pod's volume belongs to another owner, the ephemeral volume controller waits for its
- * deletion. Kubernetes also retries the pod with a backoff.
+ * deletion. Kubernetes also retries the pod with a backoff. No property sees this, because such a retry makes no
+ * request but for an Event, and Events are a best effort.
  */
 import { controller as make, ownerReference, type Plan, type Seen, type Write } from "#impl/controller.ts"
 import { keyOf } from "#model/kinds.ts"

@@ -3,9 +3,10 @@
  * Spec: model/controllers/garbage-collector.ts.
  *
  * Source: pkg/controller/garbagecollector/garbagecollector.go, v1.36.
- * Deviates: The garbage collector writes no Events. Its informer handlers update the graph directly instead of through
- * a queue. An owner is read before its dependents are orphaned, and they are left alone if it is gone; Kubernetes
- * removes the references regardless.
+ * Deviates: The garbage collector writes no Events. (row events-of-controllers)
+ * Deviates: The garbage collector's informer handlers update the graph directly instead of through a queue. An owner is
+ * read before its dependents are orphaned, and they are left alone if it is gone; Kubernetes removes the references
+ * regardless. (row garbage-collector-order)
  */
 import { Effect, Result } from "effect"
 import { inSync } from "#impl/client/current-sync.ts"

@@ -3,7 +3,7 @@
  *
  * Source: pkg/controller/podautoscaler/horizontal.go reconcileAutoscaler, v1.36; enqueueHPA, v1.37.
  * Deviates: A HorizontalPodAutoscaler that is recreated under its name between two syncs starts without the past
- * recommendations, which Kubernetes keeps by name.
+ * recommendations, which Kubernetes keeps by name. (row recommendations-of-earlier-autoscaler)
  */
 import { Effect, Result } from "effect"
 import { type ApiError, messageOf } from "#impl/client/errors.ts"

@@ -3,11 +3,11 @@
  *
  * Source: pkg/controller/job/job_controller.go syncJob, orphan workers, v1.36.
  * Deviates: The Job controller detects its own unobserved writes only through the stale-cache check that all
- * controllers share; Kubernetes also tracks the finalizers that it removed. Pod groups are not modelled.
+ * controllers share; Kubernetes also tracks the finalizers that it removed. (row job-expectations)
+ * Deviates: The Job controller creates no pod groups. No property sees this, because their feature gate is off by
+ * default.
  * Deviates: The Job controller expects deletions by UID, including those of a finishing Job. Kubernetes counts any
- * pod's deletion, and sets no expectations for a finishing Job.
- * Deviates: A Job's `status.active` is always the number of active pods. Kubernetes 1.36 reports 0 while a back-off
- * delays a creation, and the API server rejects that status if a pod is ready.
+ * pod's deletion, and sets no expectations for a finishing Job. (row job-expectations)
  */
 import { Effect, Result } from "effect"
 import {

@@ -4,7 +4,7 @@
  *
  * Source: pkg/controller/namespace/namespace_controller.go; deletion/namespaced_resources_deleter.go Delete, v1.36.
  * Deviates: The API server sets the phase Terminating in the write that marks the namespace, so the namespace
- * controller never sets it. Waiting for an estimated time resets the key's back-off.
+ * controller never sets it. Waiting for an estimated time resets the key's back-off. (row namespace-deletion-pace)
  */
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"

@@ -6,8 +6,11 @@
  * unschedulable pods. A lost cloud response therefore causes a back-off, never a duplicate machine.
  * Deviates: The cluster autoscaler runs inside the cloud-controller-manager instead of as a process with its own Lease.
  * It keeps scaling up while most nodes are not ready, and lowers a group's size only by removing a machine.
- * Deviates: A completed scale-up resets a node group's back-off; the real autoscaler keeps it for three hours. A pod
- * with a nominated node counts as unschedulable; the autoscaler counts it as running there.
+ * (row scale-up-pace)
+ * Deviates: A completed scale-up resets a node group's back-off; the real autoscaler keeps it for three hours.
+ * (row scale-up-pace)
+ * Deviates: A pod with a nominated node counts as unschedulable; the autoscaler counts it as running there.
+ * (row scale-up-for-nominated-pod)
  * Source: cluster-autoscaler core/static_autoscaler.go RunOnce, clusterstate/clusterstate.go, 2026-08.
  */
 import { Effect } from "effect"

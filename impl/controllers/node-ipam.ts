@@ -4,10 +4,12 @@
  * At startup the controller lists the Nodes from the API server, since an informer cache may be stale. After that it
  * tracks allocations in memory. There is no fencing: an earlier leader's in-flight write may still be applied.
  * Source: pkg/controller/nodeipam/ipam/{cidr_allocator,range_allocator}.go, v1.36.
- * Deviates: The podCIDR allocator has one IP family. A failed write is retried only through the work queue, with the
- * same podCIDR. A podCIDR outside the cluster CIDR is ignored; in Kubernetes it keeps the controller from starting.
+ * Deviates: The podCIDR allocator has one IP family. No verdict rests on this, because the table of fields lists a
+ * second podCIDR as not modelled.
+ * Deviates: A failed write of a podCIDR is retried only through the work queue, with the same podCIDR. A podCIDR
+ * outside the cluster CIDR is ignored; in Kubernetes it keeps the controller from starting. (row pod-cidr-reuse)
  * Deviates: A podCIDR stays allocated after any write with an unknown outcome. Kubernetes frees it unless the error is
- * a ServerTimeout, so after a lost response it can give the CIDR to a second Node.
+ * a ServerTimeout, so after a lost response it can give the CIDR to a second Node. (row pod-cidr-reuse)
  */
 import { Effect } from "effect"
 import { Client } from "#impl/client.ts"

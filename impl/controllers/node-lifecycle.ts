@@ -7,11 +7,14 @@
  * interrupted work. As in Kubernetes, a Node's event changes only its NoSchedule taints: its NoExecute taints are
  * removed or swapped only after a pass.
  * Deviates: Every pass of the node lifecycle controller marks the ready pods of a Node that has gone from Ready to
- * Unknown, or that a new leader has found Unknown. Kubernetes marks them once.
- * Deviates: A failed write of a Node's NoSchedule taints is retried. Kubernetes waits for the Node's next change.
+ * Unknown, or that a new leader has found Unknown. Kubernetes marks them once. No verdict rests on this, because every
+ * property is checked on the real run ready-on-unknown-node.
+ * Deviates: A failed write of a Node's NoSchedule taints is retried. Kubernetes waits for the Node's next change. No
+ * verdict rests on this, because every property is checked on the real run taint-not-retried.
  * Deviates: If the live read of a Lease shows a renewal (1.37), the node controller takes it for a heartbeat.
- * Kubernetes instead marks no Node until its cache has that renewal.
+ * Kubernetes instead marks no Node until its cache has that renewal. (row node-monitor-races)
  * Deviates: A Node's labels beta.kubernetes.io/os and beta.kubernetes.io/arch are not reconciled.
+ * (row node-labels-not-reconciled)
  */
 import { Effect } from "effect"
 import { inSync } from "#impl/client/current-sync.ts"

@@ -4,7 +4,8 @@
  * There are two queues, as upstream. A claim sync finds and binds a volume; a volume sync checks that its claim is
  * still bound to it.
  * Source: pkg/controller/volume/persistentvolume/pv_controller.go syncClaim, syncVolume, v1.36.
- * Deviates: The reclaim policy Recycle is not implemented.
+ * Deviates: The reclaim policy Recycle is not implemented. No verdict rests on this, because the table of fields lists
+ * that policy as not modelled.
  */
 import { controller as make, together } from "#impl/controller.ts"
 import type * as kit from "#impl/controller.ts"

@@ -1,7 +1,7 @@
 /**
  * pod-gc: force-deletes pods that no other component will remove. Spec: model/controllers/pod-gc.ts.
  * Deviates: The pod garbage collector deletes pods one by one, not concurrently. A pod is marked Failed only if it is
- * unchanged since it was observed; Kubernetes checks only its UID.
+ * unchanged since it was observed; Kubernetes checks only its UID. (row collection-of-changed-pod)
  */
 import { Effect } from "effect"
 import { inSync } from "#impl/client/current-sync.ts"

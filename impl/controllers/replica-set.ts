@@ -4,6 +4,7 @@
  *
  * Source: pkg/controller/replicaset/replica_set.go manageReplicas, replica_set_utils.go calculateStatus, v1.36.
  * Deviates: A ReplicaSet whose template has no labels gets its pods. Kubernetes' controller refuses to create them.
+ * (row template-without-labels)
  */
 import { controller as make, controllerOf, type Plan, type Seen, type Write } from "#impl/controller.ts"
 import type * as framework from "#impl/controller.ts"
@@ -126,6 +127,7 @@ export const controller = make<"replicasets", "pods", OwnParts>("replicaset-cont
 /**
  * Source: pkg/controller/replication/replication_controller.go, v1.36.
  * Deviates: When a ReplicationController scales down, it ignores the pods of others that have the same owner.
+ * (row related-pods-of-replication-controller)
  */
 export const replicationController = make<"replicationcontrollers", "pods", OwnParts>(
   "replicationcontroller-controller", {

@@ -5,7 +5,8 @@
  * Source: pkg/controller/resourceclaim/controller.go, v1.36.
  * Deviates: The ResourceClaim controller has one queue for pods and one for claims, and waits to observe a claim that
  * it has created. Kubernetes has one queue, and adds the claim to its cache. It applies a pod's status without a
- * precondition, whereas the simulator's patch has a resourceVersion.
+ * precondition, whereas the simulator's patch has a resourceVersion. No verdict rests on this, because every property
+ * is checked on the real runs deleted-claim-not-replaced and claim-statuses-flap.
  */
 import { type Parts as FrameworkParts, together } from "#impl/controller.ts"
 import { type ClaimParts, claimSyncs } from "#impl/controllers/resource-claim/claims.ts"

@@ -7,7 +7,7 @@
  * Source: pkg/controller/resourcequota/{resource_quota_controller,resource_quota_monitor}.go; quota/v1/install
  * update_filter.go, v1.36.
  * Deviates: All quotas share one queue; Kubernetes has a priority queue for those whose usage is not computed yet. Each
- * quota has its own resync timer; Kubernetes enqueues all at once.
+ * quota has its own resync timer; Kubernetes enqueues all at once. (row quota-sync-times)
  */
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
@@ -69,7 +69,7 @@ const statusesOf = ({ status }: Pod): ReadonlyArray<ContainerStatus> =>
 
 /**
  * True if a resize has changed the actual resources of a container. Source: hasResourcesChanged in quota/v1/install.
- * Deviates: The first resources in the status of a pod that was never resized cause no sync.
+ * Deviates: The first resources in the status of a pod that was never resized cause no sync. (row quota-sync-times)
  */
 const hasOtherResources = (before: Pod, after: Pod): boolean =>
   mayBeResized(after) && statusesOf(before).some(({ name, resources }) =>

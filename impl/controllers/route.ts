@@ -4,9 +4,9 @@
  *
  * Source: staging/src/k8s.io/cloud-provider/controllers/route/route_controller.go reconcile, v0.36.
  * Deviates: A route is identified only by its Node's UID. Cloud calls are sequential; Kubernetes makes up to 200 at
- * once. Packets between nodes are delivered whether or not the routes exist.
+ * once. Packets between nodes are delivered whether or not the routes exist. (row routes-without-effect)
  * Deviates: The route controller's period starts when a pass ends. Kubernetes starts a pass every 10 s, and reports
- * NoRouteCreated for a Node that has a stale route but no podCIDR.
+ * NoRouteCreated for a Node that has a stale route but no podCIDR. (row routes-without-effect)
  */
 import { Effect } from "effect"
 import { inSync } from "#impl/client/current-sync.ts"

@@ -3,8 +3,9 @@
  * ServiceAccount is gone. Spec: model/controllers/service-account-token.ts.
  *
  * Source: pkg/controller/serviceaccount/tokens_controller.go, v1.36.
- * Deviates: A token has no signature, and no API server accepts it. The name of a deleted token Secret stays in the
- * `secrets` of its ServiceAccount.
+ * Deviates: A token has no signature, and no API server accepts it. (row unsigned-token)
+ * Deviates: The name of a deleted token Secret stays in the `secrets` of its ServiceAccount.
+ * (row deleted-token-stays-listed)
  */
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"

@@ -3,7 +3,9 @@
  * model/controllers/service-cidr.ts.
  *
  * Source: pkg/controller/servicecidrs/servicecidrs_controller.go, v1.36.
- * Deviates: The ServiceCIDR controller updates the status, where Kubernetes applies it, and retries without a limit.
+ * Deviates: The ServiceCIDR controller updates the status, where Kubernetes applies it.
+ * (row service-cidr-status-updated)
+ * Deviates: The ServiceCIDR controller retries without a limit. (row retries-without-limit)
  */
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"

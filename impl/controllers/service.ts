@@ -3,6 +3,7 @@
  *
  * Deviates: Only the finalizer causes a load balancer to be deleted, and it is patched with a resourceVersion
  * precondition. Kubernetes also deletes the load balancer of a Service that it sees removed without the finalizer.
+ * (row balancer-without-finalizer)
  * Source: staging/src/k8s.io/cloud-provider/controllers/service/controller.go syncLoadBalancerIfNeeded, v0.36.
  */
 import { Effect } from "effect"

@@ -3,10 +3,10 @@
  *
  * It has no expectations: a pod's name is its identity, so a second creation fails with AlreadyExists.
  * Source: pkg/controller/statefulset/stateful_set_control.go, stateful_set.go, v1.36.
- * Deviates: A failed status write is retried once, on the live object. The volumes of an adopted pod are not compared
- * with the claim templates. A terminating StatefulSet keeps the orphaned revisions that it selects; Kubernetes' sync
- * fails.
- * With MaxUnavailableStatefulSet, a finished pod is deleted only once in a sync, and currentReplicas is never negative.
+ * Deviates: A failed status write is retried once, on the live object. A terminating StatefulSet keeps the orphaned
+ * revisions that it selects; Kubernetes' sync fails. With MaxUnavailableStatefulSet, a finished pod is deleted only
+ * once in a sync, and currentReplicas is never negative. (row stateful-set-sync)
+ * Deviates: The volumes of an adopted pod are not compared with the claim templates. (row adopted-pod-without-claim)
  */
 import { Effect, Result } from "effect"
 import { controller as make, type Seen, type Services } from "#impl/controller.ts"

@@ -3,7 +3,7 @@
  * charts cachePod and cacheNode.
  *
  * Deviates: a Node update that changes only the timeAdded of a taint requeues no pod. Kubernetes compares whole taints
- * (extractNodeTaintsChange).
+ * (extractNodeTaintsChange). (row scheduler-wake-ups)
  */
 import type { NamespaceLabels } from "#impl/controller/namespace-labels.ts"
 import {

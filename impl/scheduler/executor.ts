@@ -3,9 +3,9 @@
  *
  * Source: framework/preemption/executor.go prepareCandidateAsync, v1.36.
  * Deviates: Preemption victims are deleted by UID; Kubernetes deletes by name. If one deletion fails, the others
- * continue; Kubernetes cancels them.
+ * continue; Kubernetes cancels them. (row choice-of-victims)
  * Deviates: A victim that is waiting for its volumes to be bound is deleted like any other. Kubernetes cancels its
- * binding and requeues it.
+ * binding and requeues it. (row unbound-victim-deleted)
  */
 import { Effect, Result } from "effect"
 import type { Client } from "#impl/client.ts"

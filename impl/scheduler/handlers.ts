@@ -1,7 +1,7 @@
 /**
  * Informer event handlers that update the queue and the cache. Source: pkg/scheduler/eventhandlers.go, v1.36.
  * Deviates: A pod that is deleted while it is being bound counts on its node until the binding ends. Kubernetes forgets
- * it at once (`handleAssumedPodDeletion`).
+ * it at once (`handleAssumedPodDeletion`). (row deleted-pod-still-counted)
  */
 import type { Handlers } from "#impl/informer.ts"
 import { isResized, podInfo, sameRecord } from "#impl/scheduler/node-info.ts"

@@ -62,7 +62,7 @@ export class PodFilters {
       // A plugin that skips the pod now may apply once nominated pods are added.
       // Deviates: A filter plugin that skipped a pod is run again when nominated pods are added to the node. Kubernetes
       // 1.36 keeps skipping it (`SkipFilterPlugins`), so replacements of the victims can repeatedly get in ahead of a
-      // preemptor with anti-affinity.
+      // preemptor with anti-affinity. (row choice-of-victims)
       const filter = plugin.filter?.(pod, snapshot) ?? (plugin.dependsOnOtherNodes === true ? acceptAll : undefined)
       if (filter === undefined) continue
       this.#plugins.push(plugin)

@@ -2,7 +2,8 @@
  * DefaultPreemption: pure functions that choose a node and victims for an unschedulable pod.
  *
  * Source: plugins/defaultpreemption/default_preemption.go, framework/preemption/preemption.go, v1.36.
- * Deviates: Preemption has no extenders and treats pods of a pod group like any others.
+ * Deviates: Preemption has no extenders and treats pods of a pod group like any others. No property sees this, because
+ * by default kube-scheduler has no extenders, and the feature gate of pod groups is off.
  */
 import { reasonsOf, fitErrorMessage } from "#impl/scheduler/condition.ts"
 import type { Rejection } from "#impl/scheduler/framework.ts"

@@ -234,7 +234,7 @@ export class SchedulingQueue {
   /**
    * Deviates: Cluster events that occur while a pod's victims are being deleted are remembered for that pod, and a pod
    * whose preemption failed waits out its back-off. Kubernetes forgets those events until a pod is deleted, and ignores
-   * the back-off.
+   * the back-off. (row scheduler-wake-ups)
    */
   preemptionEnded(uid: string, hasFailed: boolean): void {
     const entry = this.#pods.get(uid)
@@ -246,7 +246,7 @@ export class SchedulingQueue {
 
   /**
    * Deviates: A requeued pod whose back-off has just expired becomes active at once. Kubernetes keeps it in the
-   * back-off queue until the next full second.
+   * back-off queue until the next full second. (row scheduler-wake-ups)
    */
   #wake(entry: QueuedPod, by: string, now_ms: number): void {
     this.#unschedulable.delete(entry)

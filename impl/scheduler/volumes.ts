@@ -79,6 +79,7 @@ export class Volumes {
    * Registers handlers that report affected claims through `moved` and wake the bindings that are waiting.
    * Deviates: A pod that a volume plugin rejected is requeued only by volumes that concern its claims. Kubernetes
    * requeues it for any PersistentVolume, and one that VolumeRestrictions rejected for any new Node.
+   * (row scheduler-wake-ups)
    */
   follow(moved: (key: string) => void): void {
     const wakeWaiters = (): void => {
@@ -182,7 +183,10 @@ export class Volumes {
     return claimsToProvision.every((claim) =>
       this.#capacities.suffice(this.#classesOfFilter.get(classNameOf(claim)!)!.provisioner, claim, node))
   }
-  /** Deviates: The scheduler chooses the volumes again here. Kubernetes keeps the choice of its filter. */
+  /**
+   * Deviates: The scheduler chooses the volumes again here. Kubernetes keeps the choice of its filter.
+   * (row order-of-binding)
+   */
   reserve(pod: Pod, node: NodeInfo): void {
     const ofFilter = this.#lastOffers(node)
     const offer = this.#offersNow(pod)(node)
@@ -202,8 +206,9 @@ export class Volumes {
    * Writes the volumes' claimRefs and the claims' selected-node annotations, then waits until the claims are bound or
    * the pod or its node is gone. A failure does not roll back the writes. `publishNomination` runs first, unless all
    * claims are bound already.
-   * Deviates: The scheduler checks a pod's claims whenever one changes; Kubernetes polls every second. The message of a
-   * failure does not name the object.
+   * Deviates: The scheduler checks a pod's claims whenever one changes; Kubernetes polls every second.
+   * (row order-of-binding)
+   * Deviates: The message of a failed binding of volumes does not name the object. (row scheduler-messages)
    */
   preBind(
     pod: Pod, node: NodeInfo | undefined, publishNomination: Effect.Effect<void>

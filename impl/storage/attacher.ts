@@ -4,8 +4,10 @@
  * One finalizer keeps the VolumeAttachment until the volume is detached. Another keeps the PersistentVolume, which
  * holds the volume handle.
  * Source: kubernetes-csi/external-attacher csi_handler.go syncAttach, syncDetach, v4.
- * Deviates: Only a failed attach call is reported in a VolumeAttachment's status, and the node's CSINode is not read. A
- * VolumeAttachment whose PersistentVolume is gone loses its finalizer; the external attacher keeps retrying.
+ * Deviates: Only a failed attach call is reported in a VolumeAttachment's status, and the node's CSINode is not read.
+ * (row attachment-errors)
+ * Deviates: A VolumeAttachment whose PersistentVolume is gone loses its finalizer; the external attacher keeps
+ * retrying. (row attachment-without-volume)
  */
 import { Effect, Result } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
@@ -43,6 +45,7 @@ const attach = (
   if (volume?.spec.csi === undefined) return yield* Effect.fail(new NotYet("its PersistentVolume"))
   if (volume.metadata.deletionTimestamp !== undefined) {
     // Deviates: csi_handler.go saveAttachError writes the error after each attempt, with a new time.
+    // (row attach-error-written-once)
     const message = `PersistentVolume "${volume.metadata.name}" is marked for deletion`
     if (attachment.status.attachError?.message !== message) {
       const attachError = { message, time: timeOf(on.process.wall_ms()) }

@@ -4,7 +4,9 @@
  * The PersistentVolume is first marked for deletion, on the precondition that it is unchanged, so that it cannot be
  * bound while its data is deleted. Its finalizer keeps it until the data is gone.
  * Deviates: A PersistentVolume is marked for deletion before its data is deleted. The external provisioner deletes the
- * data first and the object afterwards.
+ * data first and the object afterwards. (row volume-marked-before-data)
+ * Deviates: The external provisioner also deletes a released volume of its driver that a user created with the reclaim
+ * policy Delete (isProvisionerForVolume). (row static-volume-not-deleted)
  * Source: sig-storage-lib-external-provisioner controller.go shouldDelete, deleteVolumeOperation.
  */
 import { Effect } from "effect"

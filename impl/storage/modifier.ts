@@ -6,6 +6,7 @@
  * A request for a class that does not exist is marked as Pending. Only another request or a restart resumes it.
  * Source: kubernetes-csi/external-resizer pkg/modifycontroller/{controller,modify_volume,modify_status}.go, v2.
  * Deviates: The CSI driver accepts all parameters of a VolumeAttributesClass, so no modification is Infeasible.
+ * (row modification-always-feasible)
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"

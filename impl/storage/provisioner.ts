@@ -2,10 +2,12 @@
  * storage/provisioner: creates a volume and its PersistentVolume for a claim that requests one. The volume is named
  * after the claim's uid, so a retry gets the same volume.
  * Source: sig-storage-lib-external-provisioner controller.go provisionClaimOperation.
- * Deviates: Every provisioned volume gets the provisioner's finalizer, and a terminating claim gets no volume. The
- * external provisioner keeps the finalizer only with the reclaim policy Delete, and does not check the claim.
+ * Deviates: Every provisioned volume gets the provisioner's finalizer. The external provisioner keeps it only with the
+ * reclaim policy Delete (handleProtectionFinalizer). (row finalizer-of-retained-volume)
+ * Deviates: A terminating claim gets no volume. The external provisioner does not check that (shouldProvision).
+ * (row terminating-claim-not-provisioned)
  * Deviates: A claim whose volume is deleted before the binding gets another at once. The external provisioner notices
- * that only at its next resync.
+ * that only at its next resync. (row volume-replaced-at-once)
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
@@ -87,6 +89,7 @@ const driverFor = (
 /**
  * Fails unless the claim's VolumeAttributesClass exists, and is for this driver.
  * Deviates: The driver accepts a VolumeAttributesClass of any driver, unless its StorageClass names a replaced one.
+ * (row attributes-class-of-other-driver)
  */
 const checkAttributesClass = (
   { spec: { volumeAttributesClassName: name } }: PersistentVolumeClaim, storageClass: StorageClass,

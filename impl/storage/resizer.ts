@@ -4,6 +4,7 @@
  *
  * Source: PersistentVolumeClaimStatus in the API reference, v1.36.
  * Deviates: The CSI driver needs no expansion on the node, so a claim never has the condition FileSystemResizePending.
+ * (row no-expansion-on-node)
  */
 import { Effect } from "effect"
 import { controller as make, type Parts } from "#impl/controller.ts"

@@ -6,8 +6,10 @@
  * Errors: a finalizer keeps a deleted Service until its load balancer is gone, even while the cloud returns errors.
  * Source: kubernetes.io, "Service: type LoadBalancer", "Garbage collecting load balancers"; cloud-provider
  *         controllers/service/controller.go, v0.36.
- * Deviates: The rules allow no finalizer for a terminating Service; Kubernetes tries to add one, which is refused. A
- * change of a Node's taints is due at once; Kubernetes applies it with the next change of the hosts.
+ * Deviates: The rules allow no finalizer for a terminating Service; Kubernetes tries to add one, which is refused.
+ * No property sees this, because the refused write changes no object.
+ * Deviates: A change of a Node's taints is due at once; Kubernetes applies it with the next change of the hosts.
+ * No property sees this, because these rules only check the simulator, which does as Kubernetes does.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { decisionChart } from "#model/decision-chart.ts"

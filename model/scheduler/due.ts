@@ -80,7 +80,10 @@ const heldAgainst = (view: View, { held }: Search): ReadonlyArray<Unconfirmed> =
   return held.get(priority)!.filter((other) => other.pod.metadata.uid !== pod.metadata.uid)
 }
 
-/** Deviates: The binding of a pod with claims is never due. The guarantees of storage cover such pods. */
+/**
+ * Deviates: The binding of a pod with claims is never due. The guarantees of storage cover such pods. No property sees
+ * this, because these rules only check the simulator, and do not decide what it does.
+ */
 export const due = (view: View): ReadonlyArray<Work<Write>> => {
   const node = isWaiting(view.pod) && !hasClaims(view.pod) ? nodeFor(view) : undefined
   if (node === undefined) return []

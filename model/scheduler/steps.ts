@@ -1,6 +1,7 @@
 /**
  * The scheduler in the exhaustive search. It binds a pod to any feasible node with the highest score.
- * Deviates: The scheduler of the search neither preempts nor reports that a pod is unschedulable.
+ * Deviates: The scheduler of the search neither preempts nor reports that a pod is unschedulable. No verdict rests on
+ * this, because the exhaustive search claims only its own scope, and the simulator confirms its counterexamples.
  */
 import type { Caches } from "#model/caches.ts"
 import { type Mover, moverOf, type Observed } from "#model/composition/mover.ts"

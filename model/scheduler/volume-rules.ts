@@ -158,6 +158,7 @@ export const volumeRules = {
     }
   ),
   // Deviates: A binding is not checked against the node's VolumeAttachments, which kube-scheduler counts too.
+  // (row attachments-not-counted)
   isWithinVolumeLimits: requirement<Binding>(
     "event.node stays within the volume limit of each driver in its CSINode",
     ({ cluster, pod, storage }, { node }) => {

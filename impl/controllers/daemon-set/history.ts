@@ -2,6 +2,7 @@
  * Repairs the revisions of a DaemonSet that a user or another version of the controller has written.
  * Source: pkg/controller/daemon/update.go constructHistory, dedupCurHistories, v1.36.
  * Deviates: A DaemonSet repairs its revisions at the end of a sync. Kubernetes does so at the start.
+ * (row daemon-set-revision-repair)
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"

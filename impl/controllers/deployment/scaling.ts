@@ -3,6 +3,7 @@
  * time.
  * Source: pkg/controller/deployment/{rolling,recreate,sync}.go, util/deployment_util.go, v1.36.
  * Deviates: An old ReplicaSet loses its unavailable and its surplus replicas in one update; Kubernetes sends two.
+ * (row old-replicas-in-one-update)
  */
 import { byAge, desiredOf, isOfTemplate, isRolling, margins, maxReplicasOf } from "#impl/controllers/deployment/sets.ts"
 import type { Deployment } from "#model/objects/deployment.ts"

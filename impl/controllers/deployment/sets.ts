@@ -2,7 +2,8 @@
  * controllers/deployment/sets: identifies, builds and annotates the ReplicaSets of a Deployment.
  * Source: pkg/controller/deployment/util/deployment_util.go, sync.go getNewReplicaSet, v1.36.
  * Deviates: The pod template hash is computed over JSON instead of Go's printed form, so ReplicaSet names differ from
- * those of a real cluster.
+ * those of a real cluster. No property sees this, because the hash is a generated name, which a property can only
+ * compare with another.
  */
 import { ownerReference } from "#impl/controller.ts"
 import { templateHash } from "#impl/controller/template-hash.ts"

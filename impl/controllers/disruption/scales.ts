@@ -2,7 +2,7 @@
  * controllers/disruption/scales: the total desired replicas of the controllers of some pods.
  * Source: pkg/controller/disruption/disruption.go getExpectedScale, finders, v1.36.
  * Deviates: The scale of a StatefulSet or a ReplicationController is read from the API server. Kubernetes tries its
- * informer cache first.
+ * informer cache first. (row budget-from-live-scale)
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"

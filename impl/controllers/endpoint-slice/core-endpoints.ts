@@ -3,8 +3,9 @@
  * Endpoints of any Service with it.
  *
  * Source: pkg/controller/endpoint/endpoints_controller.go syncService, v1.36.
- * Deviates: Endpoints have no trigger time. Endpoints without a Service are deleted at the controller's start only if
- * they have its label, and then also at any later time.
+ * Deviates: Endpoints have no trigger time. (row endpoints-without-trigger-time)
+ * Deviates: Endpoints without a Service are deleted at the controller's start only if they have its label, and then
+ * also at any later time. (row endpoints-without-service)
  */
 import { Effect } from "effect"
 import { controller as make, together, type Write } from "#impl/controller.ts"

@@ -20,7 +20,8 @@ export interface Group {
 
 /**
  * The Service's primary IP family.
- * Deviates: Only a Service's first IP family gets EndpointSlices.
+ * Deviates: Only a Service's first IP family gets EndpointSlices. No verdict rests on this, because the table of fields
+ * lists a second IP family as not modelled.
  */
 export const familyOf = ({ spec: { ipFamilies } }: Service): Family => ipFamilies?.[0] === "IPv6" ? "IPv6" : "IPv4"
 

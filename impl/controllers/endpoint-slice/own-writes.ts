@@ -6,7 +6,8 @@
  * Deviates: The EndpointSlice controller replaces any slice that is deleted or relabelled. Kubernetes ignores the
  * deletion of a slice that it has not written since it started, until a pod changes (kubernetes#112143 reports this for
  * mirrored slices). It also waits until its next restart for a slice that was relabelled, or removed before an informer
- * observed it.
+ * observed it. No verdict rests on this, because every property is checked on the real runs slice-deletion-ignored and
+ * relabelled-slice.
  */
 import { serviceName } from "#impl/controllers/endpoint-slice/packing.ts"
 import type { EndpointSlice } from "#model/objects/endpoint-slice.ts"

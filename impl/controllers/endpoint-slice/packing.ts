@@ -5,7 +5,8 @@
  * Source: staging/src/k8s.io/endpointslice/reconciler.go reconcileByPortMapping, reconcileByAddressType, finalize;
  * utils.go newEndpointSlice, setEndpointSliceLabels, getSliceToFill, v1.36.
  * Deviates: The placeholder slice of an earlier Service of the same name is replaced. Kubernetes reuses it, and the
- * Service has no slice once the garbage collector has deleted it.
+ * Service has no slice once the garbage collector has deleted it. No verdict rests on this, because every property is
+ * checked on the real run slice-deletion-ignored.
  */
 import { ownerReference } from "#impl/controller.ts"
 import { sortedSlicePorts } from "#impl/controller/hash-order.ts"

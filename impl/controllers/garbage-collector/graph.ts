@@ -5,8 +5,10 @@
  * Source: pkg/controller/garbagecollector/graph_builder.go processGraphChanges, addDependentToOwners,
  * partitionDependents, getAlternateOwnerIdentity, v1.36.
  * Deviates: For the garbage collector, an object that was deleted and re-created under the same name during a watch gap
- * counts as deleted; Kubernetes keeps the old graph node and its dependents until it restarts. A cluster-scoped owner
- * of a namespaced object is looked up at cluster scope at once.
+ * counts as deleted; Kubernetes keeps the old graph node and its dependents until it restarts. No verdict rests on
+ * this, because every property is checked on the real run recreated-owner-missed.
+ * Deviates: A cluster-scoped owner of a namespaced object is looked up at cluster scope at once.
+ * (row garbage-collector-order)
  */
 import type { Mapper } from "#impl/controller/discovery.ts"
 import type { ApiObject } from "#model/kinds.ts"

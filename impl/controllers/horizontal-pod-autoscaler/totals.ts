@@ -4,7 +4,9 @@
  * Source: pkg/controller/podautoscaler/horizontal.go computeStatusForObjectMetric, computeStatusForExternalMetric;
  * replica_calculator.go, v1.36.
  * Deviates: The kind that an Object metric describes is taken to exist if its group could be that of a CRD.
+ * (row metric-of-unknown-kind)
  * Deviates: Without pods, the status has the total as the average. Kubernetes divides by zero there.
+ * (row average-without-pods)
  */
 import {
   type Failure,

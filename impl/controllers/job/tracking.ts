@@ -5,7 +5,7 @@
  * Source: pkg/controller/job/job_controller.go trackJobStatusAndRemoveFinalizers, cleanUncountedPodsWithoutFinalizers,
  * canRemoveFinalizer, enactJobFinished, v1.36.
  * Deviates: A Job's failed index is never also reported as completed. Kubernetes may do so; the API server rejects that
- * status, and the controller retries forever.
+ * status, and the controller retries forever. (row index-failed-and-completed)
  */
 import { terminalCondition, type Outcome } from "#impl/controllers/job/outcome.ts"
 import { counts, hasFailed, indexOf, isTracked } from "#impl/controllers/job/pods.ts"

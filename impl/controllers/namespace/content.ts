@@ -2,7 +2,7 @@
  * namespace/content: deletes the content of a namespace, pods first, and reports what remains.
  * Source: pkg/controller/namespace/deletion/namespaced_resources_deleter.go, status_condition_utils.go, v1.36.
  * Deviates: A namespace's resources are deleted in a fixed order. Discovery never fails, and every kind supports
- * `deletecollection`.
+ * `deletecollection`. (row namespace-deletion-pace)
  */
 import { Effect } from "effect"
 import { type ApiError, reasonOf } from "#impl/client/errors.ts"

@@ -33,7 +33,7 @@ const isReady = ({ status }: Node): boolean =>
 /**
  * The scheduler's messages for a claim that is missing, terminating or unbound. No new node helps such a pod.
  * Deviates: The cluster autoscaler learns of a missing or unbound claim from the pod's condition, and ignores the zones
- * and limits of volumes. Upstream runs the scheduler's volume plugins in its simulation.
+ * and limits of volumes. Upstream runs the scheduler's volume plugins in its simulation. (row scale-up-ignores-volumes)
  */
 const claimProblem = /persistentvolumeclaim "|unbound immediate PersistentVolumeClaims/
 
@@ -61,6 +61,7 @@ export const unregisteredOf = (
  * Subtracts the requests of the DaemonSet pods on one Node of the group, as SanitizedTemplateNodeInfoFromNodeInfo does.
  * Deviates: The autoscaler reserves only the resources of DaemonSet pods on a new machine, not their host ports, and
  * nothing in a group without a ready Node. Upstream predicts the pods of such a group from the DaemonSets.
+ * (row scale-up-ignores-daemons)
  */
 const lessDaemons = (group: InstanceGroup, daemons: ReadonlyArray<Pod>): InstanceGroup => {
   if (daemons.length === 0) return group

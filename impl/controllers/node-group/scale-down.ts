@@ -2,13 +2,15 @@
  * node-group/scale-down: drains Nodes that have been underutilized for a while and whose pods fit elsewhere, and
  * removes their machines, one at a time.
  * Source: cluster-autoscaler core/scaledown (eligibility, planner, actuation), simulator/drain.go, 2026-08.
- * Deviates: The cluster autoscaler removes one Node at a time, empty ones included. Pods in kube-system get no special
- * treatment. The pods to evict are read from the API server instead of a cache. The taint carries no timestamp.
+ * Deviates: The cluster autoscaler removes one Node at a time, empty ones included. The pods to evict are read from the
+ * API server instead of a cache. (row scale-down-pace)
+ * Deviates: In a scale-down, pods in kube-system get no special treatment. (row scale-down-of-system-pods)
+ * Deviates: The autoscaler's taint carries no timestamp. (row scale-down-taint-value)
  * Deviates: A scale-up resets the timers of unneeded Nodes, where the real autoscaler only delays removals. Not-ready
  * Nodes are never removed, pods are evicted sequentially, and there is no soft taint and no delay after a failed
- * scale-down.
+ * scale-down. (row scale-down-pace)
  * Deviates: The cluster autoscaler never evicts DaemonSet pods. The real one tries to on a Node that has other pods
- * too.
+ * too. (row scale-down-pace)
  */
 import { Effect } from "effect"
 import { inSync } from "#impl/client/current-sync.ts"

@@ -3,7 +3,7 @@
  *
  * Source: pkg/controller/nodeipam/ipam/cidrset/cidr_set.go AllocateNext, Occupy, Release, v1.36.
  * Deviates: The allocator records which Node owns each podCIDR, and only that Node's deletion frees it. Kubernetes
- * keeps a bitmap, so a late deletion event can free a CIDR that another Node has by then.
+ * keeps a bitmap, so a late deletion event can free a CIDR that another Node has by then. (row pod-cidr-reuse)
  */
 import { overlap, parseRange, type Range, showRange, sizeOf } from "#model/objects/ip.ts"
 

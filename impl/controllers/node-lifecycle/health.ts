@@ -4,8 +4,10 @@
  *
  * A heartbeat is a change of the node's status or Lease, observed by this process and timed by its own clock.
  * Deviates: Any change of a Lease's `renewTime` counts as a heartbeat. Kubernetes requires it to increase, so a node
- * whose clock was set back flaps until the clock catches up. A node becomes Unknown only if an earlier pass also found
- * it late, so a pause of the controller alone marks no node.
+ * whose clock was set back flaps until the clock catches up. No verdict rests on this, because every property is
+ * checked on the real run clock-set-back.
+ * Deviates: A node becomes Unknown only if an earlier pass also found it late, so a pause of the controller alone marks
+ * no node. (row node-monitor-races)
  */
 import { conditionOf, type Ready, readyOf } from "#impl/controllers/node-lifecycle/taints.ts"
 import { excludeDisruptionLabel, nodeStartupGracePeriod_ms } from "#model/limits/controllers/node-lifecycle.ts"

@@ -5,8 +5,9 @@
  * tolerationSeconds counts from this process's first observation of the taint. As in Kubernetes, a pod is deleted by
  * name, without a UID precondition.
  * Deviates: The timers of taint eviction are keyed by UID instead of by name, and terminating pods are left alone.
- * After five failed attempts an eviction is retried every 15 s; Kubernetes waits for the next event of the pod or its
- * node.
+ * (row node-monitor-races)
+ * Deviates: After five failed attempts an eviction is retried every 15 s; Kubernetes waits for the next event of the
+ * pod or its node. No verdict rests on this, because every property is checked on the real run eviction-abandoned.
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"

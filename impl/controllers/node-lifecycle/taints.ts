@@ -42,7 +42,8 @@ export const noScheduleChange = (node: Node): TaintChange | undefined => {
   const add = [...desiredKeys].filter((key) => !hasTaint(node, key, "NoSchedule"))
     .map((key): Taint => ({ key, effect: "NoSchedule" }))
   // Deviates: A Node that has never posted a status keeps the taint that admission added until its kubelet reports;
-  // Kubernetes removes it.
+  // Kubernetes removes it. No verdict rests on this, because every property is checked on the real run
+  // new-node-untainted.
   const remove = readyOf(node) === "none" ? [] : (node.spec.taints ?? []).filter((taint) =>
     taint.effect === "NoSchedule" && managedKeys.has(taint.key) && !desiredKeys.has(taint.key))
   return add.length === 0 && remove.length === 0 ? undefined : { add, remove }

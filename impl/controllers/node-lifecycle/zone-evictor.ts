@@ -73,6 +73,7 @@ export class ZoneEvictor {
   /**
    * Moves the node to the zone that its labels name now.
    * Deviates: A relabelled node that waits for its taint leaves its former zone's queue. Kubernetes keeps it in both.
+   * (row node-monitor-races)
    */
   followLabels(health: Health): void {
     const name = zoneKeyOf(health.node)

@@ -3,7 +3,9 @@
  * provisioning or becomes Lost. Only the scheduler assigns an available volume to a WaitForFirstConsumer claim.
  * Source: pv_controller.go syncUnboundClaim, syncBoundClaim; index.go findBestMatchForClaim, v1.36.
  * Deviates: A terminating claim is neither provisioned nor given the default StorageClass; Kubernetes does both.
+ * (row terminating-claim-not-provisioned)
  * Deviates: A bound claim's `status.accessModes` does not follow later changes of its volume.
+ * (row access-modes-of-bound-claim)
  */
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"
@@ -143,7 +145,7 @@ export const syncClaim = (sync: Sync<Claims>, input: SyncInput, on: Services): D
   const cached = view.of("persistentvolumes").get(volumeName)
   if (volumeName === "") return setPhase(sync, claim, "Lost")
   // Deviates: Before a claim is marked Lost, its volume is read from the API server. Kubernetes trusts its cache, and
-  // binds the claim again when the volume appears there.
+  // binds the claim again when the volume appears there. (row claim-briefly-lost)
   const found = cached !== undefined ? Effect.succeed(cached)
     : Effect.catchTag(on.client.get("persistentvolumes", "", volumeName), "NotFound", () => Effect.succeed(undefined))
   return Effect.flatMap(found, (volume) => volume !== undefined

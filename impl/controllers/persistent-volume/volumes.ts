@@ -3,7 +3,7 @@
  * the reclaim policy, a Released volume is deleted by its driver or retained for an administrator.
  * Source: pv_controller.go syncVolume, reclaimVolume, unbindVolume, v1.36.
  * Deviates: The volume controller has no in-tree volume plugins. A released volume that no driver deletes stays
- * Released; Kubernetes deletes it or marks it Failed.
+ * Released; Kubernetes deletes it or marks it Failed. (row static-volume-not-deleted)
  */
 import { Effect } from "effect"
 import type { ApiError } from "#impl/client/errors.ts"

@@ -31,7 +31,7 @@ const compareAges = (a: Ranked, b: Ranked, a_ms: number, b_ms: number, now_ms: n
 
 /**
  * Deviates: Pods that tie on every scale-down criterion stay in the informer's order; Go's sort leaves their order
- * unspecified.
+ * unspecified. (row scale-down-ties)
  */
 const compare = (a: Ranked, b: Ranked, now_ms: number): number => {
   const i = a.ranks.findIndex((rank, index) => rank !== b.ranks[index])

@@ -4,6 +4,7 @@
  * Source: PreFilter, Filter, PostFilter and Score in plugins/dynamicresources/dynamicresources.go, v1.36.
  * Deviates: If the allocation of devices ends in an error, such as that of a CEL selector, the pod is reported as
  * Unschedulable. Kubernetes reports a SchedulerError, and retries with a back-off.
+ * (row allocation-error-as-unschedulable)
  */
 import type { Devices } from "#impl/scheduler/devices.ts"
 import { allocate, AllocationError, type Demand } from "#impl/scheduler/devices/allocator.ts"

@@ -2,6 +2,7 @@
  * Writes a pod's allocations and reservations before its binding, and undoes the reservations after a failure.
  * Source: Reserve, PreBind, bindClaim and Unreserve in plugins/dynamicresources/dynamicresources.go, v1.36.
  * Deviates: The scheduler removes a reservation only if the claim has not changed since. Kubernetes patches it away.
+ * (row reservation-not-undone)
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"

@@ -1,7 +1,7 @@
 /**
  * ImageLocality: prefers nodes that have the pod's images, weighted by how many nodes have each image.
  * Source: plugins/imagelocality/image_locality.go, v1.36.
- * Deviates: The images of image volumes do not count toward image locality.
+ * Deviates: The images of image volumes do not count toward image locality. (row scores-of-nodes)
  */
 import type { Plugin, Snapshot } from "#impl/scheduler/framework.ts"
 import type { NodeInfo } from "#impl/scheduler/node-info.ts"

@@ -159,14 +159,15 @@ const score: Plugin["score"] = (info, feasible, { namespaces, nodes }) => {
 
 /**
  * Deviates: The queueing hint of pod affinity assumes that a namespaceSelector matches. Kubernetes matches it against
- * no labels, so the pod waits for up to five minutes (`isSchedulableAfterPodChange`).
+ * no labels, so the pod waits for up to five minutes (`isSchedulableAfterPodChange`). No verdict rests on this, because
+ * every property is checked on the real run no-wake-up-for-selected-namespace.
  */
 const withAnyNamespace = (term: Term): Term => term.namespaceSelector ? { ...term, namespaceSelector: {} } : term
 
 /**
  * Deviates: A pod that is blocked only by other pods' anti-affinity is requeued when a node is added or its topology
  * changes. Kubernetes checks only the pod's own terms, so the pod waits for up to five minutes
- * (`isSchedulableAfterNodeChange`).
+ * (`isSchedulableAfterNodeChange`). (row scheduler-wake-ups)
  */
 const queueingHint = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
   const affinityTerms = requiredAffinity(pod).map(withAnyNamespace)
@@ -196,7 +197,8 @@ const queueingHint = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
 }
 /**
  * Deviates: A pod is requeued when a deleted pod matches any of its anti-affinity terms. Kubernetes requires all terms
- * to match, so a pod with two terms waits for up to five minutes (`isSchedulableAfterPodChange`).
+ * to match, so a pod with two terms waits for up to five minutes (`isSchedulableAfterPodChange`). No verdict rests on
+ * this, because every property is checked on the real run no-wake-up-for-one-of-several-terms.
  */
 const anyTermMatches = (terms: ReadonlyArray<Term>, owner: Pod, other: Pod): boolean =>
   terms.some((term) => termMatches(withAnyNamespace(term), owner, other, undefined))

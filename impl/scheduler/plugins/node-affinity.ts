@@ -2,7 +2,7 @@
  * NodeAffinity: filters and scores nodes by the pod's nodeSelector and node affinity.
  * Source: plugins/nodeaffinity, component-helpers/scheduling/corev1/nodeaffinity, v1.36.
  * Deviates: All nodes are evaluated for a pod whose required affinity names its nodes in `matchFields`. Kubernetes
- * evaluates only those, and reports the others as "didn't satisfy plugin(s) [NodeAffinity]".
+ * evaluates only those, and reports the others as "didn't satisfy plugin(s) [NodeAffinity]". (row scheduler-messages)
  */
 import { normalizeScores, type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import type { Labels, NodeInfo, PodInfo } from "#impl/scheduler/node-info.ts"

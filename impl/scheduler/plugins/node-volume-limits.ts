@@ -1,7 +1,7 @@
 /**
  * NodeVolumeLimits: rejects nodes on which the pod's volumes would exceed the CSI driver's attach limit.
  * Source: plugins/nodevolumelimits/csi.go, v1.36.
- * Deviates: Volume limits do not count attachments whose pods are gone.
+ * Deviates: Volume limits do not count attachments whose pods are gone. (row attachments-not-counted)
  */
 import { type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import { claimsOf } from "#model/objects/volume-constants.ts"

@@ -4,7 +4,7 @@
  *
  * Source: plugins/podtopologyspread, v1.36.
  * Deviates: The default topology spread constraints apply only if the topology has `programs`. They count the pods of
- * the same ReplicaSet or StatefulSet by owner instead of by selector, and ignore Services.
+ * the same ReplicaSet or StatefulSet by owner instead of by selector, and ignore Services. (row scores-of-nodes)
  */
 import { type ClusterEvent, type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import { type Labels, type NodeInfo, type PodInfo, toleratesAll } from "#impl/scheduler/node-info.ts"

@@ -2,6 +2,7 @@
  * VolumeBinding: accepts only nodes that can reach the pod's bound volumes and can bind or provision its other claims.
  * Source: plugins/volumebinding/volume_binding.go PreFilter, Filter, binder.go FindPodVolumes, v1.36.
  * Deviates: A pod whose ephemeral claim does not exist yet gets the message for any missing claim.
+ * (row scheduler-messages)
  */
 import { type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import { isReachable } from "#impl/scheduler/volume-offer.ts"

@@ -1,7 +1,8 @@
 /**
  * VolumeRestrictions: only one pod in the cluster may use a ReadWriteOncePod claim.
  * Source: plugins/volumerestrictions, v1.36.
- * Deviates: Conflicts between inline volumes, such as GCE disks, are not checked.
+ * Deviates: Conflicts between inline volumes, such as GCE disks, are not checked. No verdict rests on this, because the
+ * table of fields lists the volumes of in-tree plugins as not modelled.
  */
 import { type Plugin, rejection } from "#impl/scheduler/framework.ts"
 import { claimsOf } from "#model/objects/volume-constants.ts"

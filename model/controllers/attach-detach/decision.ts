@@ -6,7 +6,8 @@
  * Errors: a write that fails is no event of this chart. It is retried with a back-off.
  * Source: pkg/controller/volume/attachdetach/reconciler/reconciler.go reconcile, attachDesiredVolumes, v1.36.
  * Deviates: The specification leaves open whether a volume stays attached for a pod whose claim has lost it, and when
- * it is detached from a deleted Node. properties/kubernetes/storage/ bounds the time until a forced detach.
+ * it is detached from a deleted Node. properties/kubernetes/storage/ bounds the time until a forced detach. No property
+ * sees this, because these rules only check the simulator, and do not decide what it does.
  */
 import { isTrue } from "#model/api-server/status-laws.ts"
 import { decisionChart } from "#model/decision-chart.ts"

@@ -1,6 +1,7 @@
 /**
  * The DaemonSet controller in the exhaustive search.
- * Deviates: The search has no ControllerRevisions, and a failed pod is deleted without a back-off.
+ * Deviates: The search has no ControllerRevisions, and a failed pod is deleted without a back-off. No verdict rests on
+ * this, because the exhaustive search claims only its own scope, and the simulator confirms its counterexamples.
  */
 import { isBehind, type Mover, moverOf, type Observed } from "#model/composition/mover.ts"
 import { hashOf, podOf } from "#model/composition/new-objects.ts"

@@ -6,7 +6,8 @@
  * Errors: a write that fails is no event of this chart. The key is retried with a back-off, at least 15 times, except
  *         in a terminating namespace. A sync ends at a failed creation, and reports it.
  * Source: pkg/controller/deployment/deployment_controller.go syncDeployment, v1.36.
- * Deviates: The specification omits the deprecated annotation for rollbacks.
+ * Deviates: The specification omits the deprecated annotation for rollbacks. No verdict rests on this, because the
+ * table of fields lists the annotation as not modelled.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { controllerOf } from "#model/controller.ts"

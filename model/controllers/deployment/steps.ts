@@ -95,7 +95,8 @@ const requestOf = (write: Write): Request => {
 
 /**
  * No other component reads a Deployment's status, so it is written only if a property does (`hasStatus`).
- * Deviates: The search keeps every old ReplicaSet, and the progress deadline never passes.
+ * Deviates: The search keeps every old ReplicaSet, and the progress deadline never passes. No verdict rests on this,
+ * because the exhaustive search claims only its own scope, and the simulator confirms its counterexamples.
  */
 export const deploymentMover = (hasStatus: boolean): Mover =>
   moverOf<View, Write>({

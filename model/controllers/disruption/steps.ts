@@ -2,7 +2,8 @@
  * The disruption controller, and the evictions of a drain, in the exhaustive search.
  * Source: registry/core/pod/storage/eviction.go Create, checkAndDecrement; kubectl pkg/drain/filters.go, v1.36.
  * Deviates: The controller reads the stored objects, and an eviction charges the budget and deletes the pod in one
- * step. So disruptedPods stays empty.
+ * step. So disruptedPods stays empty. No verdict rests on this, because the exhaustive search claims only its own
+ * scope, and the simulator confirms its counterexamples.
  */
 import { type Mover, moverOf, type Observed } from "#model/composition/mover.ts"
 import { now_ms, patched, type Request } from "#model/composition/requests.ts"

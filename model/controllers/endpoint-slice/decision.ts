@@ -8,8 +8,9 @@
  *         key is then retried with a back-off.
  * Source: endpointslice/reconciler.go reconcileByAddressType, reconcileByPortMapping, finalize;
  *         endpointslice/util/{endpointslice_tracker,trigger_time_tracker}.go, v1.36; invariants 98 to 100.
- * Deviates: The rules for EndpointSlices allow any hints for a Service with the annotation topology-mode. They
- * also allow a new endpoint in any slice, so only the suite checks slice.write/fill.
+ * Deviates: The rules for EndpointSlices allow any hints for a Service with the annotation topology-mode. They also
+ * allow a new endpoint in any slice, so only the suite checks slice.write/fill. No property sees this, because these
+ * rules only check the simulator, and do not decide what it does.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { conditionOf } from "#model/api-server/status-laws.ts"

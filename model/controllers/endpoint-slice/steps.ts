@@ -1,6 +1,7 @@
 /**
  * The EndpointSlice controller in the exhaustive search.
- * Deviates: A Service of the search has one EndpointSlice, and only ports with a numeric targetPort.
+ * Deviates: A Service of the search has one EndpointSlice, and only ports with a numeric targetPort. No verdict rests
+ * on this, because the exhaustive search claims only its own scope, and the simulator confirms its counterexamples.
  */
 import { isBehind, type Mover, moverOf } from "#model/composition/mover.ts"
 import { metadataOf, referenceTo } from "#model/composition/new-objects.ts"

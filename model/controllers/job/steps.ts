@@ -1,7 +1,8 @@
 /**
  * The Job controller in the exhaustive search. A back-off may end at any time.
  * Deviates: The candidates are those of a Job that is not Indexed, has no deadline and no policies, and is neither
- * suspended nor scaled down.
+ * suspended nor scaled down. No verdict rests on this, because the exhaustive search claims only its own scope, and the
+ * simulator confirms its counterexamples.
  */
 import { isBehind, type Mover, moverOf } from "#model/composition/mover.ts"
 import { freeName, podOf } from "#model/composition/new-objects.ts"

@@ -6,7 +6,8 @@
  *         pods' longest grace period, or of 15 s for finalizers, plus 1 s. The controller does not watch the content.
  * Errors: a sync goes on with the next resource after a failure, and is then retried with a back-off of at most 60 s.
  * Source: pkg/controller/namespace/deletion/namespaced_resources_deleter.go Delete, deleteAllContent, v1.36.
- * Deviates: The specification does not prescribe the conditions of the Namespace, which only inform.
+ * Deviates: The specification does not prescribe the conditions of the Namespace, which only inform. No property sees
+ * this, because these rules only check the simulator, and do not decide what it does.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { type Allowed, decisionChart } from "#model/decision-chart.ts"

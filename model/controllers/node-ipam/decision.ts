@@ -5,7 +5,8 @@
  * Time:   none.
  * Errors: a write that fails is no event of this chart. The key is retried with a back-off, also if no range is free.
  * Source: pkg/controller/nodeipam/ipam/range_allocator.go syncNode, AllocateOrOccupyCIDR, v1.36.
- * Deviates: The specification has one IP family, and lets the controller choose any free range.
+ * Deviates: The specification has one IP family, and lets the controller choose any free range. No verdict rests on
+ * this, because the table of fields lists a second podCIDR as not modelled.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { rangesOf } from "#model/controllers/node-ipam.ts"

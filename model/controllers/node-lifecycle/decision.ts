@@ -29,7 +29,8 @@ function* taintWork(view: View): Generator<Work<Write>> {
   const expected = requiredKeys(node).join(", ")
   const mirroring = (node.spec.taints ?? []).filter(isMirroring).map(({ key }) => key)
   const found = mirroring.toSorted().join(", ")
-  // Deviates: Nothing is due for the NoSchedule taints of a Node without a status. Kubernetes removes them.
+  // Deviates: Nothing is due for the NoSchedule taints of a Node without a status. Kubernetes removes them. No verdict
+  // rests on this, because every property is checked on the real run new-node-untainted.
   if (ready !== "none" && found !== expected) {
     const detail = `it has the taints [${found}] and should have [${expected}]`
     yield { name: "mirroring", write, field: "spec.taints", detail }

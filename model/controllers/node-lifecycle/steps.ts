@@ -82,7 +82,10 @@ const requestOf = ({ node }: View, write: NodeWrite): Request => {
   return { verb: "update", target: node, object: patched(node, parts) }
 }
 
-/** Deviates: The node controller of the search reads the stored objects, and does not reset its timers. */
+/**
+ * Deviates: The node controller of the search reads the stored objects, and does not reset its timers. No verdict rests
+ * on this, because the exhaustive search claims only its own scope, and the simulator confirms its counterexamples.
+ */
 export const nodeLifecycleMover: Mover = moverOf<NodeView, NodeWrite>({
   name: "the node controller",
   of: "nodes",
@@ -104,9 +107,11 @@ const isBusy = (objects: Observed, node: Node): boolean => {
 }
 
 /**
- * Deviates: The search leaves out the condition DisruptionTarget, which precedes the deletion.
+ * Deviates: The search leaves out the condition DisruptionTarget, which precedes the deletion. No verdict rests on
+ * this, because the exhaustive search claims only its own scope, and the simulator confirms its counterexamples.
  * Deviates: A toleration ends only once the Node's taints are up to date, and its kubelet, if it runs, has removed its
- * terminating pods. Otherwise evicted pods could pile up without a bound.
+ * terminating pods. Otherwise evicted pods could pile up without a bound. No verdict rests on this, because the
+ * exhaustive search claims only its own scope, and the simulator confirms its counterexamples.
  */
 export const taintEvictionMover: Mover = moverOf<eviction.View, eviction.Write>({
   name: "the taint eviction controller",

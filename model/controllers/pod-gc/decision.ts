@@ -7,6 +7,7 @@
  * Source: pkg/controller/podgc/gc_controller.go gc, v1.36.
  * Deviates: The specification allows, and does not require, the collection of a pod on an out-of-service Node and of
  * terminal pods beyond the threshold. It does not order those, where Kubernetes takes evicted and then old pods first.
+ * No property sees this, because these rules only check the simulator, and do not decide what it does.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isTrue } from "#model/api-server/status-laws.ts"

@@ -1,7 +1,8 @@
 /**
  * The usage of a ResourceQuota, computed independently of model/objects/resource-quota/, which the implementation uses.
  * Source: kubernetes.io, "Resource Quotas"; pkg/quota/v1/evaluator/core/pods.go QuotaV1Pod, v1.36.
- * Deviates: The specification has no usage for extended resources, devices, node ports and load balancers.
+ * Deviates: The specification has no usage for extended resources, devices, node ports and load balancers. No property
+ * sees this, because these rules only check the simulator, and do not decide what it does.
  */
 import { withinScopes } from "#model/controllers/resource-quota/scopes.ts"
 import type { ApiObject, Resource } from "#model/kinds.ts"

@@ -5,7 +5,8 @@
  * Time:   a pass lists the routes and then the Nodes, every 10 s.
  * Errors: a pass ends if the routes cannot be listed. The next one repeats a failed call or write.
  * Source: reconcile, updateNetworkingCondition; staging/src/k8s.io/cloud-provider/controllers/route, v0.36.
- * Deviates: A Node has one podCIDR, the cluster CIDR is that of the simulator, and no route has node addresses.
+ * Deviates: A Node has one podCIDR, the cluster CIDR is that of the simulator, and no route has node addresses. No
+ * property sees this, because these rules only check the simulator, and do not decide what it does.
  */
 import { decisionChart } from "#model/decision-chart.ts"
 import type { Rule } from "#model/described.ts"

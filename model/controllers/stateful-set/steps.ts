@@ -1,6 +1,8 @@
 /**
  * The StatefulSet controller in the exhaustive search.
- * Deviates: The search has no ControllerRevisions. A pod of an earlier revision has the current template.
+ * Deviates: The search has no ControllerRevisions. A pod of an earlier revision has the current template. No verdict
+ * rests on this, because the exhaustive search claims only its own scope, and the simulator confirms its
+ * counterexamples.
  */
 import { isBehind, type Mover, moverOf, type Observed } from "#model/composition/mover.ts"
 import { hashOf, podOf } from "#model/composition/new-objects.ts"

@@ -6,7 +6,8 @@
  * Errors: after a failed write or binding the scheduler removes the pod's reservations, and keeps the allocations.
  * Source: PreBind, Unreserve and PostFilter in pkg/scheduler/framework/plugins/dynamicresources, v1.36.
  * Deviates: The rules for devices allow any alternative of a request, and do not compare a slice's nodeSelector with
- * the labels of the one node that an allocation names. The cases of the suite check both.
+ * the labels of the one node that an allocation names. The cases of the suite check both. No property sees this,
+ * because these rules only check the simulator, and do not decide what it does.
  */
 import { decisionChart } from "#model/decision-chart.ts"
 import type { Condition, Rule } from "#model/described.ts"

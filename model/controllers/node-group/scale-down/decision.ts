@@ -8,6 +8,7 @@
  * Source: kubernetes/autoscaler cluster-autoscaler core/scaledown (eligibility, actuation), simulator/drain.go,
  *         2026-08.
  * Deviates: One Node is drained at a time. A drain is due only if the Node's pods are plain and fit one other Node.
+ * (row scale-down-pace)
  */
 import { controllerOf } from "#model/controller.ts"
 import {

@@ -7,7 +7,8 @@
  * Source: kubernetes/autoscaler cluster-autoscaler core/static_autoscaler.go, core/scaleup/orchestrator,
  *         clusterstate/clusterstate.go, 2026-08.
  * Deviates: The rules fix the size of a scale-up, and make one due, only for plain pods. For others the autoscaler
- * simulates the scheduler.
+ * simulates the scheduler. No property sees this, because these rules only check the simulator, and do not decide what
+ * it does.
  */
 import { exponentialBackoff_ms } from "#model/backoff.ts"
 import { isUninitialised } from "#model/controllers/cloud-node.ts"

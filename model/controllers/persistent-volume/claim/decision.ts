@@ -6,7 +6,8 @@
  * Errors: a write that fails is no event of this chart. The next sync skips the writes that have succeeded.
  * Source: pkg/controller/volume/persistentvolume/pv_controller.go syncUnboundClaim, syncBoundClaim, bind, v1.36.
  * Deviates: The specification has no in-tree volume plugins and no migration annotations. It allows, and does not
- * require, a default class and provisioning for a terminating claim.
+ * require, a default class and provisioning for a terminating claim. No property sees this, because these rules only
+ * check the simulator, and do not decide what it does.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { holderOf } from "#model/controllers/persistent-volume.ts"

@@ -6,6 +6,7 @@
  * Errors: a write that fails is no event of this chart. The next sync tries again.
  * Source: pkg/controller/volume/persistentvolume/pv_controller.go syncVolume, unbindVolume, v1.36.
  * Deviates: The specification does not say how an in-tree plugin deletes or recycles a released volume.
+ * (row static-volume-not-deleted)
  */
 import { holderOf } from "#model/controllers/persistent-volume.ts"
 import { type Alternatives, decisionChart } from "#model/decision-chart.ts"
