@@ -24,12 +24,13 @@ export const changesOf = ({ changes, decides }: Gap): ReadonlyArray<string> => c
 
 export const changedResources = (gap: Gap): ReadonlyArray<string> => changesOf(gap).map((one) => one.split(" ")[0]!)
 
-/** `field` is named by its kind, as "Pod status.containerStatuses[].ready". */
-export const canChange = (gap: Gap, field: string): boolean =>
-  changesOf(gap).some((one) => {
-    const [resource = "", path = ""] = one.split(" ")
-    return field.startsWith(`${builtInKind(resource)!.kind} ${path}`)
-  })
+/** `changed` is as "pods status", and `field` is named by its kind, as "Pod status.containerStatuses[].ready". */
+export const isWithin = (field: string, changed: string): boolean => {
+  const [resource = "", path = ""] = changed.replaceAll("[]", "").split(" ")
+  return field.replaceAll("[]", "").startsWith(`${builtInKind(resource)?.kind} ${path}`)
+}
+
+export const canChange = (gap: Gap, field: string): boolean => changesOf(gap).some((one) => isWithin(field, one))
 
 /** Each gap once, however many rows have it. */
 export const allGaps: ReadonlyArray<Gap> = Array.from(

@@ -130,6 +130,7 @@ export class Monitors {
       if (!this.users.isEmpty) this.users.onEvent(lines[i]!)
       this.#history.onEvent(lines[i]!)
       this.users.breaches.onEvent(given[i]!)
+      if (!this.users.isEmpty) this.users.differences.onEvent(given[i]!)
       this.released.onEvent(lines[i]!)
       this.#findings.fields.onEvent(lines[i]!)
       this.#subscriptions.route(lines[i]!, i)

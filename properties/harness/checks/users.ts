@@ -16,6 +16,7 @@ import type { Findings } from "#harness/checks/findings.ts"
 import { countExemption, type Monitor } from "#harness/checks/monitor.ts"
 import { Breaches } from "#harness/checks/users/breaches.ts"
 import { UsersDeadline } from "#harness/checks/users/deadline.ts"
+import { PassedDifferences } from "#harness/checks/users/differences.ts"
 import { Disturbances } from "#harness/checks/users/disturbances.ts"
 import { type Decision, pendingText, UsersEndState } from "#harness/checks/users/end-state.ts"
 import { mayAffectNeeds } from "#harness/checks/users/families.ts"
@@ -49,6 +50,7 @@ interface Followed {
 export class UsersProperties {
   readonly disturbances = new Disturbances()
   readonly breaches: Breaches
+  readonly differences: PassedDifferences
   readonly #schedules: Schedules
   /** Why a violation of each of these does not count. */
   readonly #doubts = new Map<Monitor, string>()
@@ -67,6 +69,7 @@ export class UsersProperties {
     this.#history = history
     this.#isEmpty = monitors.length === 0
     this.breaches = new Breaches(monitors, history)
+    this.differences = new PassedDifferences(history)
     const schedules = (this.#schedules = new Schedules(history))
     const followed = (monitor: Monitor): Followed => {
       const { kind } = monitor.property
@@ -131,11 +134,17 @@ export class UsersProperties {
     return noViolations
   }
 
-  /** False if the run may have broken an assumption before the violation. The property is then undecided. */
-  isBinding(monitor: Monitor, { found, kind, line }: Broken): boolean {
-    const doubt = kind === "crash" ? undefined : this.breaches.doubtAt(monitor, line?.seq ?? Infinity)
+  /**
+   * False if the run may have broken an assumption before the violation, or has passed through a difference from
+   * Kubernetes that can explain it. The property is then undecided.
+   */
+  isBinding(monitor: Monitor, broken: Broken): boolean {
+    if (broken.kind === "crash") return true
+    const doubt =
+      this.breaches.doubtAt(monitor, broken.line?.seq ?? Infinity) ??
+      (monitor.isUsers ? this.differences.doubtAbout(monitor.property, broken) : undefined)
     if (doubt === undefined) return true
-    if (!this.#doubts.has(monitor)) this.#doubts.set(monitor, `${found}, but ${doubt}`)
+    if (!this.#doubts.has(monitor)) this.#doubts.set(monitor, `${broken.found}, but ${doubt}`)
     return false
   }
 

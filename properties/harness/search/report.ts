@@ -150,11 +150,11 @@ export const campaignReport = (
   const hasCoverage = isCounted && (!hasSearch(campaign) || !selection.isNarrowed || context.isVerbose)
   const coverageNote = coverageNoteOf(campaign, coverage)
   const inconclusive = saveInconclusive(campaign, context.out)
-  const charts = isCounted ? coveredCharts(coverage) : undefined
   const conditions = campaign.targets && conditionCoverage(campaign.targets, options.properties)
   const real = realRunsOf(searches)
   const isOfUser = (recorded ?? change) !== undefined && usersIn(selection).length > 0
   const caveats = [...leftOutOf(searched, searches), change ? "in simulated runs" : realCaveat(real)]
+  const limits = isOfUser ? limitsOf(searched, usersIn(selection), caveats.join("; "), context.isVerbose) : undefined
   const report: Report = {
     claims: claimsBeside(ownFailures, [...claims, ...(change ? [] : chartClaims(coverage, selection.ids))]),
     only: choice.only,
@@ -177,9 +177,9 @@ export const campaignReport = (
       ...conditionFacts(conditions, context.isVerbose)
     ],
     incidents: pairTables(searched, counted),
-    statistics: { ...statisticsOf(summary), charts, coverageNote },
+    statistics: { ...statisticsOf(summary), charts: isCounted ? coveredCharts(coverage) : undefined, coverageNote },
     sentences: { held: selection.isNarrowed ? "no selected property was violated" : undefined },
-    ...(isOfUser && limitsOf(searched, caveats.join("; "))),
+    ...limits?.report,
     seed,
     json: () => ({
       ...jsonOf(summary, coverage),
@@ -187,6 +187,7 @@ export const campaignReport = (
       cases,
       conditions,
       search: searched.length === 0 ? undefined : searched,
+      differences: limits?.differences,
       sweep,
       onKubernetes: real,
       reducedCluster: reductions

@@ -70,6 +70,7 @@ describe("the site", () => {
   })
 
   it("has the default components that are not simulated", () => {
+    expect(files.get("differences.html")).toMatch(/id="difference-leader-leases">[^]*?leases spec, processes/)
     expect(files.get("fields.html")).toMatch(/>device-taint-eviction-controller<\/th>\s*<td>No\. The taints/)
   })
 

@@ -8,11 +8,12 @@ import { storedVectors } from "#harness/spec/chart-vectors.ts"
 import type { CaseSpec, Specification } from "#harness/spec/shape.ts"
 import { componentPage, topicPage } from "#harness/spec/site/component-page.ts"
 import { defectsPageHtml } from "#harness/spec/site/defects-page.ts"
+import { differencesPageHtml } from "#harness/spec/site/differences-page.ts"
 import { inputLimitsPageHtml } from "#harness/spec/site/input-limits-page.ts"
 import { invariantsPageHtml } from "#harness/spec/site/invariants-page.ts"
 import {
-  casesPageOf, Catalogue, dataFiles, defectsPage, fieldsPage, formatsPage, inputLimitsPage, invariantsPage, Links,
-  pageOf, scenarioPage
+  casesPageOf, Catalogue, dataFiles, defectsPage, differencesPage, fieldsPage, formatsPage, inputLimitsPage,
+  invariantsPage, Links, pageOf, scenarioPage
 } from "#harness/spec/site/links.ts"
 import { Manual } from "#harness/spec/site/manual.ts"
 import { html, type Markup, related, sentence } from "#harness/spec/site/markup.ts"
@@ -58,6 +59,7 @@ export const siteFiles = (specification: Specification): Map<string, string> => 
     page("index.html", startPage),
     page(invariantsPage, invariantsPageHtml),
     page(fieldsPage, fieldsPageHtml),
+    page(differencesPage, differencesPageHtml),
     page(defectsPage, defectsPageHtml),
     page(inputLimitsPage, inputLimitsPageHtml),
     page(scenarioPage, scenarioPageHtml),

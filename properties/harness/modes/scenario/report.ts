@@ -21,6 +21,9 @@ import { containersNote, kubectlFacts, kubectlOutputs } from "#harness/modes/sce
 import { placedWarnings } from "#harness/manifests/sources.ts"
 import { appliedSources, type Played, waiversOf } from "#harness/modes/scenario/play.ts"
 import { addedCases, claimsOf, unexercisedIds } from "#harness/report/claims.ts"
+import { isUsers } from "#harness/checks/built-in.ts"
+import { differencesFor } from "#harness/checks/users/differences.ts"
+import { differenceLines, differencesJson } from "#harness/search/report/unsimulated.ts"
 import { claimsBeside } from "#harness/report/own-failures.ts"
 import {
   type Claim,
@@ -163,6 +166,10 @@ const reportOf = (played: Reported, scenario: Scenario, isVerbose: boolean): Rep
   const outputs = kubectlOutputs(played.steps ?? [], scenario)
   const { isMinimal, smaller } = played.reduction ?? {}
   const shrunk = smaller && { steps: sufficientSteps(smaller, scenario).map(stepJson), isMinimal }
+  const ofModules = played.properties.filter((property) => isUsers(property) && property.expectation === undefined)
+  const differences = [...new Set(ofModules.flatMap((property) => differencesFor(property)))].filter(
+    ({ isOfSnapshot }) => !found && !played.isReal && (!isOfSnapshot || application.topology.snapshot !== undefined)
+  )
   const held = found === undefined ? { trace: played.trace, page: played.paged?.page } : {}
   return {
     claims: claimsBeside(ownFailures, claims),
@@ -176,6 +183,7 @@ const reportOf = (played: Reported, scenario: Scenario, isVerbose: boolean): Rep
     notChecked: [
       ...accepted.map(({ object, property }) => `${property} on ${object}: the scenario accepts it`),
       ...closedPortLines(outcomes),
+      ...differenceLines(differences, isVerbose),
       ...(!played.isReal && outputs.some(({ output }) => /^Events:\s+<none>/m.test(output)) ? [noEventsLine] : []),
       ...new Set([...notSimulated, ...(played.clientNotes?.notSimulated ?? [])])
     ],
@@ -200,6 +208,7 @@ const reportOf = (played: Reported, scenario: Scenario, isVerbose: boolean): Rep
         shrunk
       })),
       ...held,
+      ...(differences.length > 0 && { differences: differencesJson(differences) }),
       ...(outputs.length > 0 && { kubectl: outputs }),
       notes,
       wall_ms

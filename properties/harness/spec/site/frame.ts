@@ -1,8 +1,8 @@
 /** What every page of the site has: the head, the top bar and the navigation. */
 import type { ComponentSpec, Specification } from "#harness/spec/shape.ts"
 import {
-  casesPageOf, chartsPageOf, decisionsPageOf, defectsPage, fieldsPage, formatsPage, hasTopicPages, inputLimitsPage,
-  invariantsPage, type Links, manualPage, pageOf, scenarioPage
+  casesPageOf, chartsPageOf, decisionsPageOf, defectsPage, differencesPage, fieldsPage, formatsPage, hasTopicPages,
+  inputLimitsPage, invariantsPage, type Links, manualPage, pageOf, scenarioPage
 } from "#harness/spec/site/links.ts"
 import { bullets, type Content, html, type Markup } from "#harness/spec/site/markup.ts"
 
@@ -64,7 +64,8 @@ const navigation = (links: Links, sections: ReadonlyArray<Section>, groups?: Rea
   }
   const general = [
     entry("index.html", "Start"), entry(manualPage, "Manual"), entry(invariantsPage, "Invariants"),
-    entry(fieldsPage, "Fields"), entry(defectsPage, "Known defects"), entry(inputLimitsPage, "Input limits"),
+    entry(fieldsPage, "Fields"), entry(differencesPage, "Differences"), entry(defectsPage, "Known defects"),
+    entry(inputLimitsPage, "Input limits"),
     entry(scenarioPage, "Scenarios and faults"), entry(formatsPage, "Data formats")
   ]
   return html`<nav aria-label="Pages">${bullets(general)}

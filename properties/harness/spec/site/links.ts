@@ -19,6 +19,7 @@ export const decisionsPageOf = (component: ComponentSpec, decisions: string): st
 
 export const manualPage = "manual/index.html"
 export const defectsPage = "defects.html"
+export const differencesPage = "differences.html"
 export const fieldsPage = "fields.html"
 export const formatsPage = "formats.html"
 export const scenarioPage = "scenario-format.html"
