@@ -3,6 +3,7 @@
  * watch cache per resource, and serves as soon as all of them are initialized. Spec: model/api-server.ts.
  *
  * Deviates: The API server has no audit logging and no API Priority and Fairness. Components are not authenticated.
+ * (row client-requests)
  */
 import { Effect } from "effect"
 import { Admission } from "#impl/api-server/admission.ts"

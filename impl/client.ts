@@ -3,8 +3,10 @@
  *
  * Deviates: The client abandons a request without a timeout after 60 s; client-go leaves that to the server. The
  * journal has only mutating requests, without Lease renewals and dry runs, and the gets and lists of a sync.
+ * (row outage-timing)
  * Deviates: A read whose connection is lost fails at once, and its caller retries. client-go itself retries it after
  * 1 s, up to ten times. A retry after Retry-After does not wait for the client's rate limiter again.
+ * (row outage-timing)
  */
 import { Context, Effect, Layer } from "effect"
 import { type ApiError, OutcomeUnknown, errorFromStatus, Unreachable } from "#impl/client/errors.ts"

@@ -3,6 +3,7 @@
  * model/cloud-controller-manager.ts.
  * Deviates: The cloud controllers start in a fixed order, and their informers start at once. Kubernetes starts the
  * controllers in map order, then waits up to 10 s for a healthy API server before it starts the informers.
+ * (row ideal-cloud)
  */
 import { Effect } from "effect"
 import { makeCloud } from "#impl/cloud-controller-manager/client.ts"

@@ -4,7 +4,7 @@
  * It is part of the environment and fails only through injected faults. A call may be rejected, or take effect without
  * a response. Instance reads may be a few seconds stale.
  * Deviates: The cloud has one account, and every machine belongs to a node group. A deleted machine loses power instead
- * of shutting down.
+ * of shutting down. (row ideal-cloud)
  */
 import { Effect } from "effect"
 import { Balancers } from "#impl/cloud-provider/balancers.ts"

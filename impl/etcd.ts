@@ -118,7 +118,7 @@ const recover = (config: Config) => Effect.gen(function* () {
  * A member that lost its votes and acknowledgements would break raft's safety, so it stays out until a membership
  * change replaces it.
  * Deviates: A member that has lost its data stays up but silent, and cannot rejoin because there are no membership
- * changes. The real one exits, and its supervisor restarts it in vain.
+ * changes. The real one exits, and its supervisor restarts it in vain. (row etcd-members)
  */
 const stayOut = (reason: "empty" | "corrupt") => Effect.gen(function* () {
   const journal = yield* Journal

@@ -4,7 +4,7 @@
  * It has its own informers and no persistent state: after a restart, the first sync replaces all rules. The kernel
  * keeps applying the rules while kube-proxy is down.
  * Deviates: kube-proxy watches its Node only once an endpoint has a hint for a zone, and ignores such hints
- * until it has listed the Node. Its health is in the journal and is not served over HTTP.
+ * until it has listed the Node. Its health is in the journal and is not served over HTTP. (row proxy-timing)
  */
 import { Effect } from "effect"
 import * as client from "#impl/client.ts"

@@ -5,7 +5,7 @@
  * from the last observed change of the record. There is no fencing: an old leader's requests may still take effect
  * after a new leader has started.
  * Deviates: A leader releases the Lease only if the Lease that it has just read names it. client-go goes by the last
- * record that it observed while renewing, so a deposed leader can clear its successor's Lease.
+ * record that it observed while renewing, so a deposed leader can clear its successor's Lease. (row leader-leases)
  */
 import { Effect, Fiber } from "effect"
 import { Client } from "#impl/client.ts"
@@ -25,7 +25,10 @@ type State = StateOf<(typeof charts)["leader-election.elector"]>
 type Election = Lease["spec"]
 
 const namespace = "kube-system"
-/** Deviates: An elector compares the times of a Lease to the microsecond. client-go compares whole seconds. */
+/**
+ * Deviates: An elector compares the times of a Lease to the microsecond. client-go compares whole seconds.
+ * (row leader-leases)
+ */
 const isSameRecord = (a: Election | undefined, b: Election): boolean =>
   a !== undefined && a.holderIdentity === b.holderIdentity && a.renewTime === b.renewTime
   && a.acquireTime === b.acquireTime && a.leaseTransitions === b.leaseTransitions

@@ -129,7 +129,7 @@ export interface DiskRecord {
  * loss, but not when only the process crashes. Files are named "<component>/<file>". A lost disk is replaced by an
  * empty one.
  * Deviates: Records on a simulated disk are stored by reference, not serialized. A checksum covers what the writer
- * chooses to hash.
+ * chooses to hash. No property sees this, because a fault still damages a record as it would damage its bytes.
  */
 export class Disk extends Context.Service<Disk, {
   /** Appends to the page cache. `size_bytes` counts against the capacity. */

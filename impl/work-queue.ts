@@ -3,7 +3,7 @@
  *
  * Plain state with one mailbox-like cell per waiting worker; only `take` is an Effect.
  * Deviates: The retries of every queue share its token bucket. In Kubernetes, the queues of Jobs, autoscalers and load
- * balancers have no bucket.
+ * balancers have no bucket. (row retry-bucket)
  */
 import { Effect } from "effect"
 import { exponentialBackoff_ms } from "#impl/backoff.ts"

@@ -2,7 +2,8 @@
  * Admission: the plugins that mutate or reject an object between decoding and storage. Spec: model/api-server.ts.
  *
  * model/default-components.ts lists the plugins. Webhooks and policies are in webhooks.ts.
- * Deviates: Pods get the token volume, but no token in it.
+ * Deviates: Pods get the token volume, but no token in it. No property sees this, because no simulated program reads
+ * the token.
  * Source: kubernetes pkg/kubeapiserver/options/plugins.go for their order, v1.36.
  */
 import { Effect } from "effect"
@@ -53,6 +54,7 @@ const withNotReadyTaint = (node: Node): Node => {
  * Restricts administrative access to devices to the namespaces that have its label.
  * Source: AuthorizedForAdmin in pkg/registry/resource/utils.go, v1.36.
  * Deviates: The API server takes the label for adminAccess from its cache of Namespaces, and not from etcd.
+ * (row admission-caches)
  */
 const checkAdminAccess = (
   cachers: Cachers,

@@ -4,6 +4,7 @@
  * Source: apiserver endpoints/request/requestinfo.go, endpoints/handlers/{update,patch}.go, v1.36.
  * Deviates: The authorizer uses a dry run to see whether a write would create its object or escalate privileges. So any
  * other error comes before Forbidden, and a change between the dry run and the write is not noticed.
+ * (row client-requests)
  */
 import { Effect } from "effect"
 import type { Base } from "#impl/api-server/base.ts"

@@ -4,7 +4,7 @@
  *
  * Deviates: A request for a custom resource waits until the names of a new definition have been judged; Kubernetes
  * answers 404 meanwhile. A watch needs no definition and outlives it, so controllers never stop an informer. A creation
- * reads the definition from etcd, not from a cache, to see whether it is terminating.
+ * reads the definition from etcd, not from a cache, to see whether it is terminating. (row definition-delay)
  */
 import { Effect } from "effect"
 import type { Base } from "#impl/api-server/base.ts"

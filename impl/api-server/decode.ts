@@ -103,7 +103,10 @@ const scalar = (is: (value: unknown) => boolean, expected: string): Decoder => (
 const text = scalar((value) => typeof value === "string", "string")
 /** The largest number within int64. */
 const int64_max = 2 ** 63 - 1024
-/** Deviates: An int64 field of a built-in kind, except a ControllerRevision's number, is rounded beyond 2^53. */
+/**
+ * Deviates: An int64 field of a built-in kind, except a ControllerRevision's number, is rounded beyond 2^53. No
+ * property sees this, because a property reads numbers with the same precision.
+ */
 const int64: Decoder = (value, path, problems) => {
   if (isLargeInteger(value)) return Math.max(-int64_max, Math.min(int64_max, Number(bigintOf(value))))
   return Number.isInteger(value) && Math.abs(value as number) <= int64_max ? value

@@ -4,7 +4,7 @@
  *
  * Source: apiextensions-apiserver pkg/controller/{status,establish,finalizer}, v1.36.
  * Deviates: One write accepts the names of a CustomResourceDefinition and establishes it, and it accepts all names or
- * none. The decision uses a consistent list instead of a cache.
+ * none. The decision uses a consistent list instead of a cache. (row definition-delay)
  */
 import { Effect } from "effect"
 import { revisionOf } from "#impl/api-server/codec.ts"

@@ -5,7 +5,7 @@
  * A server that cannot read from etcd stops accepting connections, so that the load balancer sends new clients
  * elsewhere. Its existing connections stay until it is restarted.
  * Deviates: The etcd health check runs rarely while it succeeds, and at the readiness probe's period only after a
- * failure.
+ * failure. (row outage-timing)
  * Source: apiserver storage/storagebackend/factory/etcd3.go newETCD3Check; kubeadm's probes of static pods.
  */
 import { Effect } from "effect"

@@ -4,7 +4,7 @@
  *
  * Source: apiserver storage/cacher/{cacher,delegator}.go.
  * Deviates: While the watch cache is not ready, every list is served from etcd. Kubernetes does that only for a list
- * with a limit and no selector, and answers 429 to the others.
+ * with a limit and no selector, and answers 429 to the others. (row outage-timing)
  */
 import { Effect } from "effect"
 import type { Cacher } from "#impl/api-server/cacher.ts"

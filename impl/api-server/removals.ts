@@ -3,7 +3,7 @@
  *
  * Source: apiserver registry/generic/registry/store.go Delete, DeleteCollection; registry/rest/delete.go.
  * Deviates: DeleteCollection deletes each listed object with a UID precondition. Kubernetes deletes by name, so it can
- * also delete an object that was re-created after the list.
+ * also delete an object that was re-created after the list. (row collection-deletion)
  */
 import { Effect } from "effect"
 import { keyFor } from "#impl/api-server/codec.ts"

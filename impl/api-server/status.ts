@@ -96,7 +96,7 @@ export const plainError = (message: string): Status => failure(500, undefined, m
 /**
  * etcd rejected the request, which had no effect.
  * Deviates: An etcd timeout, whose outcome is unknown, is answered with 504. Kubernetes answers every etcd failure with
- * a 500 that has no reason.
+ * a 500 that has no reason. (row outage-timing)
  */
 export const internalError = (message: string): Status => failure(500, "InternalError", `Internal error: ${message}`)
 /** The request may have taken effect. */

@@ -2,7 +2,8 @@
  * Creates the system namespaces, and recreates them if they are deleted. Spec: model/controllers/namespace.ts.
  *
  * Deviates: The system namespaces exist before the API server accepts requests. Kubernetes creates them concurrently,
- * so a new cluster briefly has none.
+ * so a new cluster briefly has none. No property sees this, because a run stands for a cluster that has finished its
+ * first start.
  * Source: kubernetes pkg/controlplane/controller/systemnamespaces/system_namespaces_controller.go, v1.36.
  */
 import { Effect } from "effect"

@@ -2,7 +2,7 @@
  * Creates the two system PriorityClasses when the API server starts.
  *
  * Deviates: Only a cluster whose clients or properties read PriorityClasses stores the two system ones. Admission
- * knows their values in every cluster.
+ * knows their values in every cluster. No property sees this, because a property that reads them gets them.
  * Source: kubernetes pkg/registry/scheduling/rest/storage_scheduling.go AddSystemPriorityClasses, v1.36.
  */
 import { Effect } from "effect"

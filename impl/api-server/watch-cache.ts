@@ -3,7 +3,7 @@
  *
  * It has no timers or I/O of its own; the cacher feeds it etcd's events.
  * Deviates: The watch cache drops an event when it is older than the retained history and enough others remain; the
- * real ring buffer doubles and halves. Lists are ordered by each key's first appearance.
+ * real ring buffer doubles and halves. Lists are ordered by each key's first appearance. (row stale-lists)
  */
 import { nameIndex, nodeIndex, type Selector } from "#impl/api-server/selectors.ts"
 import type { ApiObject } from "#model/kinds.ts"

@@ -2,7 +2,7 @@
  * One watch of one client. Spec: model/api-server.ts, chart api-server.watch.
  *
  * Deviates: A slow watcher is not closed when its buffer fills. The transport keeps everything sent, and a client that
- * does not read loses its connection to the keep-alive.
+ * does not read loses its connection to the keep-alive. (row stale-lists)
  */
 import { revisionOf, withVersion } from "#impl/api-server/codec.ts"
 import type { Selector, Selection } from "#impl/api-server/selectors.ts"

@@ -4,8 +4,10 @@
  * Source: apiserver storage/cacher/cacher.go Watch; endpoints/handlers/get.go.
  * Deviates: A streaming list starts at once with what the cache has and ends when the cache reaches the required
  * revision, however long that takes. Kubernetes first waits up to 3 s for that revision and then rejects the request.
+ * (row stale-lists)
  * Deviates: A watch from a revision that the cache has not reached waits 3 s for it and is then rejected, so its client
  * lists again. Kubernetes opens that watch, and sends nothing until the cache has passed the revision.
+ * (row stale-lists)
  */
 import { Effect } from "effect"
 import type { Cacher } from "#impl/api-server/cacher.ts"

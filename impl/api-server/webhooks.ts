@@ -6,7 +6,7 @@
  * Deviates: A served cluster calls a webhook behind a Service only if a real controller stands in for its pods.
  * Otherwise the response has a warning.
  * Validating webhooks are called one after the other. The patch of a Scale, Binding or Eviction is not applied. The
- * built-in plugins run again after the last mutation, not before the second round.
+ * built-in plugins run again after the last mutation, not before the second round. (row webhook-calls)
  */
 import { Effect } from "effect"
 import type { Incoming, RequestWebhooks, ServerContext } from "#impl/api-server/context.ts"

@@ -132,7 +132,10 @@ const insert = (
   return attempt(1)
 }
 
-/** Deviates: The API server accepts a Binding whose name differs from that in the URL; Kubernetes rejects it. */
+/**
+ * Deviates: The API server accepts a Binding whose name differs from that in the URL; Kubernetes rejects it.
+ * (row lenient-validation)
+ */
 export const bind = (context: ServerContext, request: CreateBinding, deadline_ms: number): Result => {
   const { dryRun = false, name, namespace, object } = request
   const binding = context.admission.bind(object)
@@ -335,6 +338,7 @@ const apply = (context: ServerContext, request: RequestOf<"patch">, deadline_ms:
         `uid mismatch: the provided object specified uid ${uid}, and no existing object was found`))
     }
     // Deviates: An apply that would create an object fails if it has a resourceVersion; Kubernetes ignores that field.
+    // (row client-requests)
     if (resourceVersion !== "") return fail(modified(resource, name))
     const opened = context.catalogue.open({ verb: "create", resource, namespace, object: given }, deadline_ms)
     return Effect.andThen(opened ?? Effect.void, insert(context, served, request, given, deadline_ms))

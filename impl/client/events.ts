@@ -4,7 +4,8 @@
  * Source: client-go tools/record/event.go recordToSink, v0.37.
  * Deviates: Events have a connection of their own, and their requests are not in the client's journal, because they
  * belong to no sync. An Event names no resourceVersion of its object. The scheduler writes core/v1 Events with a
- * count, like the other components; Kubernetes' writes events.k8s.io/v1 Events with a series.
+ * count, like the other components; Kubernetes' writes events.k8s.io/v1 Events with a series. (row event-reference)
+ * (row scheduler-events)
  */
 import { Context, Effect } from "effect"
 import { type Client, make as makeClient } from "#impl/client.ts"

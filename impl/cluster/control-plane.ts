@@ -23,7 +23,7 @@ const controlPlaneCapacity = { cpu: "8", memory: "32Gi", pods: "0" }
 /**
  * Generated pods specify numeric priorities.
  * Deviates: The Priority admission plugin is disabled unless the topology has `programs`, so a pod may set
- * `spec.priority` directly. Kubernetes accepts only a `priorityClassName`.
+ * `spec.priority` directly. Kubernetes accepts only a `priorityClassName`. (row direct-priority)
  */
 export const disabledAdmissionPluginsOf = ({
   disabledAdmissionPlugins,

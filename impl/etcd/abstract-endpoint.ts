@@ -8,6 +8,7 @@
  * does.
  * Deviates: The abstract store holds no elections, so it is available whenever a majority of its endpoints is
  * connected, and in the first second without one it may still commit. It ignores disks that fail or are replaced.
+ * (row outage-timing)
  */
 import { Effect } from "effect"
 import { Journal } from "#impl/journal.ts"

@@ -42,7 +42,7 @@ export const receive = (member: Member, from: string, message: Message): void =>
     // After any election, the member that lost its data may have voted in it: a vote may still be in flight.
     // Deviates: A member with an empty disk may not join once a peer knows of any election. etcd checks instead whether
     // the member has published its client URLs (`isMemberBootstrapped` in etcdserver/bootstrap.go, v3.8), which happens
-    // after its first vote, so a member that loses its disk in between can vote twice.
+    // after its first vote, so a member that loses its disk in between can vote twice. (row etcd-members)
     const known = member.raft.term > 0
     sendTo(member, from, { type: "bootstrapAnswer", nonce: message.nonce, known })
     return

@@ -5,7 +5,7 @@
  * range is a slice. Clients can compact the history, and it is also bounded: every `historyRevisions_max` revisions the
  * older half is dropped. That depends only on the revision, so all members compact at the same point.
  * Deviates: Members keep the store in memory and rebuild it from a snapshot and the log after it. There is no backend
- * database.
+ * database. No property sees this, because it changes only how a member stores its data.
  */
 import type { StoreChange } from "#model/events.ts"
 import type { ApiObject } from "#model/kinds.ts"

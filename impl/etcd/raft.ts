@@ -4,7 +4,8 @@
  * The caller passes in messages (`step` in step.ts) and the time (`tick` in election.ts), and collects the outputs to
  * send, persist and journal. No output that depends on unsynced state is released before that state is durable.
  * Source: etcd-io/raft raft.go; Ongaro's thesis 3, 6.4 (ReadIndex), 9.6 (pre-vote); check-quorum as in etcd.
- * Deviates: Raft reads a clock instead of counting ticks, so an idle follower needs no timer every 100 ms.
+ * Deviates: Raft reads a clock instead of counting ticks, so an idle follower needs no timer every 100 ms. No property
+ * sees this, because the timeouts are the same.
  */
 import type { EventOf } from "#model/events.ts"
 import type { StateOf } from "#impl/journal.ts"

@@ -4,7 +4,7 @@
  * Transactions go through raft. Linearizable reads are batched into rounds, and wait until a majority has confirmed the
  * leader and this member has applied the entries committed by then. Serializable reads use the local store.
  * Deviates: A member without a leader rejects a request at once, with no effect. etcd holds it until a leader is
- * elected or it times out, and its outcome is then unknown.
+ * elected or it times out, and its outcome is then unknown. (row outage-timing)
  */
 import type { Connection, Timer } from "#impl/ports.ts"
 import type { ClientFrame, Request, Response } from "#impl/ports/etcd.ts"

@@ -3,7 +3,8 @@
  *
  * It keeps the previous snapshot beside a new one, because the WAL names the previous one until it is released.
  * Deviates: A member keeps two snapshots in one file, which it replaces atomically. etcd keeps up to five files
- * (--max-snapshots), and the keys in a separate database.
+ * (--max-snapshots), and the keys in a separate database. No property sees this, because it changes only how a member
+ * stores its data.
  */
 import { Effect } from "effect"
 import type { Disk, DiskFailed } from "#impl/ports.ts"

@@ -7,8 +7,9 @@
  * Source: etcd-io/etcd server/etcdserver/server.go, raft.go and snapshot_merge.go, v3.6.
  * Deviates: A member compacts the log in its memory only after it has saved a snapshot, as etcd 3.5 does. etcd 3.6 also
  * compacts it every 100 entries, so a follower needs a snapshot as soon as it lags by the catch-up entries.
+ * (row etcd-members)
  * Deviates: A snapshot is sent as one datagram, and the leader learns of its loss only by a timeout. etcd streams it
- * over HTTP, and notices a broken connection at once.
+ * over HTTP, and notices a broken connection at once. (row etcd-members)
  */
 import { Effect } from "effect"
 import type { Journal } from "#impl/journal.ts"

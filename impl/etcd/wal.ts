@@ -4,7 +4,7 @@
  * Each record is one batch and one sync, so only the last record can be torn. It was never acknowledged and is skipped.
  * Damage anywhere else means that acknowledged state is lost, and the member must not participate again.
  * Deviates: One atomic rewrite records a snapshot in the WAL and releases the entries before it. etcd appends a record,
- * and later deletes whole 64 MB segments.
+ * and later deletes whole 64 MB segments. No property sees this, because it changes only how a member stores its data.
  */
 import { Effect } from "effect"
 import { recordHeader_bytes, valueSize_bytes } from "#model/limits/etcd.ts"

@@ -6,6 +6,7 @@
  * the sync loop, as in etcd, so a compaction can overtake it; otherwise it is sent the history when it is opened.
  * Source: etcd-io/etcd server/storage/mvcc/watchable_store.go (syncWatchersLoop, progressIfSync).
  * Deviates: Connections have no backpressure, so a synced watch never falls behind: there are no "victim" watchers.
+ * (row stale-lists)
  */
 import type { EventOf } from "#model/events.ts"
 import type { Journal, StateOf } from "#impl/journal.ts"
@@ -154,7 +155,7 @@ export const notify = (hub: Hub, revision: Revision): void => {
 /**
  * Deviates: A progress notification is never repeated for the same revision. It goes to one watch instead of every
  * watch of the connection, because the API server here has one connection to etcd where Kubernetes has one per resource
- * (`newETCD3Storage`).
+ * (`newETCD3Storage`). No property sees this, because a progress notification carries no change of an object.
  */
 export const progress = (hub: Hub, client: Client, id: number): void => {
   const { revision } = hub.store

@@ -8,7 +8,7 @@ import * as limits from "#model/limits/hardware.ts"
 
 /**
  * Throttles the CPUs.
- * Deviates: A thermally throttled processor pauses at intervals; a real one runs evenly slower.
+ * Deviates: A thermally throttled processor pauses at intervals; a real one runs evenly slower. (row slow-machines)
  */
 const throttle = ({ draw, stall }: Chassis): Effect.Effect<never> => Effect.gen(function* () {
   while (true) {

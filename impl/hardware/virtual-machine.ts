@@ -2,7 +2,7 @@
  * hardware: the placement of a virtual machine on hosts. Spec: model/hardware/virtual-machine.ts.
  *
  * Deviates: A virtual machine's clocks keep running during live migration, as if they were corrected the instant it
- * resumes.
+ * resumes. (row slow-machines)
  */
 import { Effect } from "effect"
 import type { Hardware } from "#impl/hardware.ts"

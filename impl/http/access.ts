@@ -3,7 +3,7 @@
  * for stored objects; all others are authorized here, by the committed roles and bindings.
  *
  * Deviates: A request without credentials gets 401, except for /version and the health checks. Kubernetes would
- * authorize it as system:anonymous.
+ * authorize it as system:anonymous. (row client-requests)
  */
 import type { Http2ServerRequest } from "node:http2"
 import type { TLSSocket } from "node:tls"
@@ -121,7 +121,7 @@ export class Access {
     if (!this.#certified.has(connection)) this.#certified.set(connection, certifiedIdentity(socket as TLSSocket))
     const [certified, token] = [this.#certified.get(connection), /^bearer (\S+)$/i.exec(headers.authorization ?? "")]
     // Deviates: A bearer token takes precedence over the administrator's client certificate, so that `kubectl --token`
-    // acts as the token's user.
+    // acts as the token's user. (row client-requests)
     if (token === null || (certified !== undefined && certified.username !== administratorName)) return certified
     const status = this.#tokens.review(backend, token[1]!)
     return status.authenticated === true ? status.user : undefined

@@ -10,7 +10,7 @@ import { integerValue, parseExactJson } from "#model/objects/large-integers.ts"
 const body_max_bytes = 3 * 1024 * 1024
 /**
  * Deviates: A request body may be nested 100 levels deep; kube-apiserver allows 10,000. The simulator's functions
- * recurse, and traces have a limit too.
+ * recurse, and traces have a limit too. (row client-requests)
  */
 const nesting_max = 100
 

@@ -1,7 +1,8 @@
 /**
  * The deprecated componentstatuses resource, which is computed and not stored.
  *
- * Deviates: ComponentStatuses report every component as healthy, without a probe. Selectors are ignored.
+ * Deviates: ComponentStatuses report every component as healthy, without a probe. Selectors are ignored. No property
+ * sees this, because it changes only a response to a read.
  */
 import { methodNotAllowed, notFound } from "#impl/api-server/status.ts"
 import type { Call, Reply } from "#impl/http/call.ts"

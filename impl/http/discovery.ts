@@ -3,7 +3,8 @@
  *
  * Source: discovery of a kube-apiserver 1.36.3; apiextensions-apiserver
  * pkg/apiserver/customresource_discovery_controller.go, v1.36.
- * Deviates: Discovery gives resources no storageVersionHash, and /api lists no server addresses.
+ * Deviates: Discovery gives resources no storageVersionHash, and /api lists no server addresses. No property sees this,
+ * because it changes only a response to a read.
  */
 import { type ApiResource, groupVersionOf } from "#impl/http/api-resources.ts"
 import { reviewResources } from "#impl/http/reviews.ts"

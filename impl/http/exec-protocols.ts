@@ -57,7 +57,10 @@ const readSpdyFrames = (socket: Duplex, onFrame: (firstWord: number, payload: Bu
   })
 }
 
-/** Deviates: A stream is known by its position, in which client-go opens it, and not by its compressed headers. */
+/**
+ * Deviates: A stream is known by its position, in which client-go opens it, and not by its compressed headers. No
+ * property sees this, because it changes only the encoding of a message.
+ */
 const overSpdy =
   (version: string): Speak =>
   (socket, streams, output) => {

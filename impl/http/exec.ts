@@ -1,7 +1,7 @@
 /**
  * Answers `pods/exec` for a backend that knows the results of commands. No command runs.
  * Source: pkg/registry/core/pod/strategy.go ExecLocation, pkg/kubelet/server/server.go getExec, v1.36.
- * Deviates: The request passes no admission, and the standard input is discarded.
+ * Deviates: The request passes no admission, and the standard input is discarded. (row client-requests)
  */
 import type { IncomingHttpHeaders } from "node:http"
 import { internalError, methodNotAllowed, notFound } from "#impl/api-server/status.ts"

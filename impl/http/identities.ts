@@ -3,6 +3,7 @@
  *
  * Source: apiserver authentication/request/x509, endpoints/filters/impersonation/impersonation.go, v1.36.
  * Deviates: Only the verb `impersonate` permits impersonation; the verbs of constrained impersonation do not.
+ * (row client-requests)
  */
 import type { TLSSocket } from "node:tls"
 import { invalidRequest } from "#impl/http/refusals.ts"

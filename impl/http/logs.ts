@@ -4,7 +4,8 @@
  * Source: pkg/registry/core/pod/strategy.go LogLocation; pkg/apis/core/validation ValidatePodLogOptions;
  * pkg/kubelet/kubelet_pods.go validateContainerLogStatus, v1.36.
  * Deviates: A container's log is derived from the pod's committed status, without a request to its node. Its times
- * therefore count from a whole second, and it ends when the exit is reported.
+ * therefore count from a whole second, and it ends when the exit is reported. No property sees this, because it changes
+ * only a response to a read.
  */
 import { invalidKind, methodNotAllowed, notFound } from "#impl/api-server/status.ts"
 import type { Call, Reply } from "#impl/http/call.ts"

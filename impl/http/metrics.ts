@@ -3,7 +3,8 @@
  *
  * Source: k8s.io/metrics pkg/client/custom_metrics/versioned_client.go, pkg/client/external_metrics/client.go, v1.36.
  * Deviates: The metrics APIs serve only the requests of that controller. Discovery lists only custom.metrics.k8s.io,
- * which the controller looks up there, and only while a component is replaced.
+ * which the controller looks up there, and only while a component is replaced. No property sees this, because it
+ * changes only a response to a read.
  */
 import { failure, methodNotAllowed } from "#impl/api-server/status.ts"
 import type { Call, Reply } from "#impl/http/call.ts"

@@ -6,7 +6,7 @@
  * Deviates: Of the built-in descriptions, the OpenAPI documents have only the first sentence for the fields of
  * ObjectMeta and for a custom object's apiVersion, kind and metadata. Operations have no operationId and list only
  * their main parameters, media types and responses. An embedded resource in a custom schema is not given those three
- * fields.
+ * fields. No property sees this, because it changes only a response to a read.
  */
 import type { ApiResource } from "#impl/http/api-resources.ts"
 import { type GroupVersionKind, pathOf, resourcesAt, subresourcesOf, verbsOf } from "#impl/http/discovery.ts"

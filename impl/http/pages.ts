@@ -4,7 +4,8 @@
  *
  * Source: apiserver storage/{continue,interfaces}.go and storage/etcd3/errors.go, v1.36.
  * Deviates: The simulated API server reads the whole list for each page. With a selector, the last page never has a
- * token, while Kubernetes may end with an empty page.
+ * token, while Kubernetes may end with an empty page. No property sees this, because it changes only a response to a
+ * read.
  */
 import { failure, invalidKind } from "#impl/api-server/status.ts"
 import { invalidRequest, Refusal } from "#impl/http/refusals.ts"

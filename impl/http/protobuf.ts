@@ -5,7 +5,7 @@
  * descriptors carry those tags; .toolchain/protobuf-messages.js generates them and explains their options.
  *
  * Source: apimachinery pkg/runtime/serializer/protobuf, and MarshalJSON of the types in `ownFormats`, v1.36.
- * Deviates: In protobuf, embedded documents (RawExtension, FieldsV1) must be JSON, not CBOR.
+ * Deviates: In protobuf, embedded documents (RawExtension, FieldsV1) must be JSON, not CBOR. (row client-requests)
  */
 import type { Field, Type } from "protobufjs"
 import { protobuf } from "#impl/http/protobuf/library.ts"

@@ -1,7 +1,8 @@
 /**
  * Chooses the form of a response from the Accept header, and puts objects, lists and watch events into that form.
  *
- * Deviates: A response is in protobuf only if the client accepts neither JSON nor YAML, which cost less here.
+ * Deviates: A response is in protobuf only if the client accepts neither JSON nor YAML, which cost less here. No
+ * property sees this, because it changes only the encoding of a message.
  */
 import { type ApiResource, groupVersionOf } from "#impl/http/api-resources.ts"
 import type { Page } from "#impl/http/pages.ts"

@@ -3,7 +3,7 @@
  *
  * Source: kubernetes pkg/registry/{authentication,authorization}, pkg/apis/authorization/validation, v1.36.
  * Deviates: An access or token review's metadata and selectors are not validated, and unknown fields in its spec are
- * returned.
+ * returned. No property sees this, because a review is not stored.
  */
 import { invalidKind } from "#impl/api-server/status.ts"
 import type { ApiResource } from "#impl/http/api-resources.ts"

@@ -2,7 +2,8 @@
  * The API server's own metrics, in Prometheus' text format.
  *
  * Source: component-base metrics/prometheus/version/metrics.go, v1.36.
- * Deviates: /metrics has only kubernetes_build_info.
+ * Deviates: /metrics has only kubernetes_build_info. No property sees this, because it changes only a response to a
+ * read.
  */
 import type { Call, Reply } from "#impl/http/call.ts"
 import { serverVersion } from "#impl/http/discovery.ts"

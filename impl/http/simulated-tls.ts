@@ -1,6 +1,7 @@
 /**
  * Connects to a webhook on virtual time. OpenSSL would compare its certificate with the host's clock.
  * Deviates: On virtual time, a webhook's certificate is checked for its issuer and its name, but not for its dates.
+ * (row webhook-calls)
  */
 import { X509Certificate } from "node:crypto"
 import { once } from "node:events"

@@ -4,7 +4,8 @@
  *
  * Source: kubernetes pkg/printers/internalversion/printers.go, v1.36. tables/columns.json holds the name, type, format
  * and priority of each column, as a kube-apiserver 1.36.3 serves them.
- * Deviates: the columns of built-in kinds have empty descriptions, which kubectl does not print.
+ * Deviates: the columns of built-in kinds have empty descriptions, which kubectl does not print. No property sees this,
+ * because it changes only a response to a read.
  */
 import type { ApiResource } from "#impl/http/api-resources.ts"
 import { ageOf, type Cell, type Column, type Printer, type Printers } from "#impl/http/tables/cells.ts"
@@ -34,7 +35,10 @@ interface Layout {
   readonly cellsOf: (object: ApiObject, now_ms: number) => ReadonlyArray<Cell>
 }
 
-/** Deviates: The Table of a kind without a printer has the columns Name and Age; Kubernetes has Name and Created At. */
+/**
+ * Deviates: The Table of a kind without a printer has the columns Name and Age; Kubernetes has Name and Created At. No
+ * property sees this, because it changes only a response to a read.
+ */
 const nameAndAge: Layout = {
   columns: [["Name", "string", "name", 0], ["Age", "string", "", 0]].map(columnOf),
   cellsOf: ({ metadata }, now_ms) => [metadata.name, ageOf(metadata.creationTimestamp, now_ms)]

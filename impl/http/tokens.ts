@@ -4,6 +4,7 @@
  * Source: kubernetes pkg/registry/core/serviceaccount/storage/token.go, pkg/serviceaccount/claims.go, v1.36.
  * Deviates: A service account token's signature is an HMAC, so there is no public key and no OpenID discovery. A token
  * ends at its expiry, without a minute of leeway, and at once when its account is removed. Secrets do not get tokens.
+ * (row client-requests)
  */
 import { createHmac, randomBytes, timingSafeEqual } from "node:crypto"
 import { conflict, invalidKind, notFound } from "#impl/api-server/status.ts"

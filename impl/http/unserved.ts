@@ -3,6 +3,7 @@
  *
  * Deviates: The kinds that a release adds to the default one can only be listed and watched. They are always empty, and
  * are not in discovery. They are also served to a replaced component, whose release may be unknown.
+ * (row client-requests)
  */
 import { once } from "node:events"
 import { type ApiResource, groupVersionOf } from "#impl/http/api-resources.ts"

@@ -6,6 +6,7 @@
  * Deviates: For a resource that is served as a view of another, errors and managedFields name the fields of the stored
  * form, and events.k8s.io/v1 has no validation of its own. autoscaling/v1 keeps other metrics and the behavior in one
  * annotation of Plimsoll's, and omits other current metrics and the conditions. An approval is a write to the status.
+ * (row client-requests)
  */
 import type { ApiResource, View } from "#impl/http/api-resources.ts"
 import type { Target } from "#impl/http/paths.ts"

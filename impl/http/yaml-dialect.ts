@@ -3,6 +3,7 @@
  * differ in their tokens: go-yaml ignores indentation inside brackets and quotes, and is stricter about tabs, anchors,
  * escapes and control characters. Source: go.yaml.in/yaml/v2 scannerc.go and readerc.go, which v1.36 uses.
  * Deviates: YAML tags with punctuation, and keys that span lines inside braces, are read as in YAML 1.2.
+ * (row client-requests)
  */
 
 export class YamlDialectError extends Error {

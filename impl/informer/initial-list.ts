@@ -4,7 +4,7 @@
  * The default follows client-go since 1.35: a streaming list (a watch whose initial events are a consistent read, and
  * which then continues), or a consistent list if the server cannot stream.
  * Deviates: When a streaming list fails, the informer falls back to a consistent list. client-go's first list uses
- * resourceVersion 0, which a cache of any age may serve.
+ * resourceVersion 0, which a cache of any age may serve. (row stale-lists)
  */
 import { Effect } from "effect"
 import type { Client, ListOptions, WatchStream } from "#impl/client.ts"

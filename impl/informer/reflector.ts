@@ -2,9 +2,9 @@
  * informer/reflector: keeps a store in sync with one resource by listing, then watching. Spec: model/informer.ts.
  *
  * Deviates: The reflector resumes after any failure to open a watch, and relists after any error in the stream.
- * client-go resumes in both cases only after a refused connection or a 429, and otherwise relists.
+ * client-go resumes in both cases only after a refused connection or a 429, and otherwise relists. (row stale-lists)
  * Deviates: After its watch has expired, the reflector lists with a consistent read; client-go first asks for its last
- * resourceVersion. There is no periodic resync.
+ * resourceVersion. There is no periodic resync. (row stale-lists)
  */
 import { Effect, Result } from "effect"
 import { nextBackoff_ms } from "#impl/backoff.ts"
@@ -37,7 +37,7 @@ export interface Handlers<O> {
   readonly updated?: (before: O, object: O) => void
   /** `isStale`: the object was missing from a relist (DeletedFinalStateUnknown); `object` is its last known state. */
   readonly deleted?: (object: O, isStale: boolean) => void
-  /** Called when the store reflects a new list. Deviates: client-go has no such handler. */
+  /** Called when the store reflects a new list. Deviates: client-go has no such handler. (row stale-lists) */
   readonly listed?: () => void
 }
 

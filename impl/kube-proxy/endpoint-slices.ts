@@ -44,14 +44,16 @@ export class EndpointSlices {
 
   /**
    * Returns true if a sync is needed. `before` is the slice's previous version.
-   * Deviates: a relabelled EndpointSlice is removed from its former Service; kube-proxy keeps it there.
+   * Deviates: a relabelled EndpointSlice is removed from its former Service; kube-proxy keeps it there. No verdict
+   * rests on this, because the known defect moved-slice-proxied has a recording.
    */
   update(before: Slice | undefined, slice: Slice | undefined): boolean {
     const oldService = before === undefined ? undefined : serviceOf(before)
     const newService = slice === undefined ? undefined : serviceOf(slice)
     const hasLeftService = oldService !== undefined && oldService !== newService
       && this.#change(oldService, before!.metadata.name, undefined)
-    // Deviates: Only IPv4 EndpointSlices are used; a dual-stack cluster has a proxier per family.
+    // Deviates: Only IPv4 EndpointSlices are used; a dual-stack cluster has a proxier per family. No verdict rests on
+    // this, because the table of fields has that gap.
     if (newService === undefined || slice!.addressType !== "IPv4") return hasLeftService
     return this.#change(newService, slice!.metadata.name, slice) || hasLeftService
   }
@@ -94,7 +96,7 @@ export class EndpointSlices {
     for (const { endpoints, ports } of this.#byService.get(service)?.applied.values() ?? []) {
       for (const { name, port = 0, protocol } of ports ?? []) {
         // Deviates: Only the TCP ports of an EndpointSlice are used. A port without a number is skipped, as in
-        // Kubernetes.
+        // Kubernetes. No verdict rests on this, because the table of fields has that gap.
         if (port === 0 || protocol !== "TCP") continue
         let found = byPort.get(name)
         if (found === undefined) byPort.set(name, found = new Map())

@@ -3,11 +3,12 @@
  *
  * Source: syncProxyRules and its callers in pkg/proxy/iptables/proxier.go, pkg/proxy/runner, pkg/proxy/healthcheck,
  * v1.36.
- * Deviates: Only kube-proxy writes a node's rules, so it has no canary that detects a flush.
+ * Deviates: Only kube-proxy writes a node's rules, so it has no canary that detects a flush. No property sees this,
+ * because no fault flushes them.
  * Deviates: The first write of kube-proxy's rules counts toward the minimum sync period, and is retried if it fails. In
- * Kubernetes the second may follow at once, and only a change causes it.
+ * Kubernetes the second may follow at once, and only a change causes it. (row proxy-timing)
  * Deviates: The hourly sync of kube-proxy is a full one even with more than 1,000 endpoints. A change that arrives
- * during a sync counts toward the health timeout; Kubernetes forgets it when that sync succeeds.
+ * during a sync counts toward the health timeout; Kubernetes forgets it when that sync succeeds. (row proxy-timing)
  */
 import { Effect } from "effect"
 import { type Slice, EndpointSlices } from "#impl/kube-proxy/endpoint-slices.ts"

@@ -3,7 +3,8 @@
  * model/kube-proxy.ts.
  *
  * Source: CategorizeEndpoints in pkg/proxy/topology.go, syncProxyRules in pkg/proxy/iptables/proxier.go, v1.36.
- * Deviates: kube-proxy ignores `loadBalancerSourceRanges`.
+ * Deviates: kube-proxy ignores `loadBalancerSourceRanges`. No verdict rests on this, because the table of fields states
+ * that assumption.
  */
 import type { Endpoint, EndpointsByPort } from "#impl/kube-proxy/endpoint-slices.ts"
 import type { ServicePort } from "#impl/kube-proxy/services.ts"

@@ -30,7 +30,8 @@ export const portsOf = (service: Service | undefined): ReadonlyArray<ServicePort
   const { clusterIP = headless, ports = [], sessionAffinityConfig, ...spec } = service.spec
   if (clusterIP === headless) return none
   const affinity_s = sessionAffinityConfig?.clientIP?.timeoutSeconds
-  // Deviates: Only the TCP ports of a Service get rules. External IPs and load balancer IPs get none.
+  // Deviates: Only the TCP ports of a Service get rules. External IPs and load balancer IPs get none. No verdict rests
+  // on this, because the table of fields has those gaps, and a load balancer sends to a node port.
   return ports.filter(({ protocol }) => protocol === "TCP").map(({ name = "", nodePort, port }) => ({
     name, isInternalLocal: spec.internalTrafficPolicy === "Local",
     isExternalLocal: spec.externalTrafficPolicy === "Local",

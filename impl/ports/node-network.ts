@@ -5,7 +5,7 @@
  * All of it lives in the machine's memory: it keeps working while the process that set it up is down, and is lost with
  * the machine's power. A request is one connection with a single HTTP request and response.
  * Deviates: Pod traffic is IPv4 and TCP only. The network between nodes knows every pod's address at once, as if all
- * routes were set.
+ * routes were set. (row pod-network)
  */
 import { Context, type Effect, Schema } from "effect"
 import type { EventOf } from "#model/events.ts"

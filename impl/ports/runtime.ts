@@ -101,7 +101,10 @@ export type Answer =
   | { readonly type: "done" }
 
 export type KubeletFrame =
-  /** `deadline_ms`: when the call times out, on the machine's monotonic clock. Deviates: gRPC sends a duration. */
+  /**
+   * `deadline_ms`: when the call times out, on the machine's monotonic clock. Deviates: gRPC sends a duration. No
+   * property sees this, because the kubelet and its runtime share that clock.
+   */
   | { readonly type: "call"; readonly id: number; readonly call: Call; readonly deadline_ms?: number }
   | { readonly type: "cancel"; readonly id: number }
   /** Requests a full snapshot, followed by events. */

@@ -20,9 +20,9 @@ export class Storage extends Context.Service<Storage, {
   readonly create: (name: string, size: string) => Effect.Effect<string, StorageFailed>
   /** Lets a volume with this handle exist, unless one has existed. It is no call of a CSI driver. */
   readonly assume: (handle: string, name: string) => Effect.Effect<void>
-  /** Deviates: A volume never fills up, so an expansion only takes time and may fail. */
+  /** Deviates: A volume never fills up, so an expansion only takes time and may fail. (row ideal-volumes) */
   readonly expand: (handle: string) => Effect.Effect<void, StorageFailed>
-  /** Deviates: A volume has no parameters, so a modification only takes time and may fail. */
+  /** Deviates: A volume has no parameters, so a modification only takes time and may fail. (row ideal-volumes) */
   readonly modify: (handle: string) => Effect.Effect<void, StorageFailed>
   readonly remove: (handle: string) => Effect.Effect<void, StorageFailed>
   readonly attach: (handle: string, node: string) => Effect.Effect<void, StorageFailed>

@@ -5,9 +5,9 @@
  * The load also has a total for each Pods, Object and External metric of the workload's autoscaler. That
  * is almost 0 by default, and the ready pods share the total of a Pods metric.
  * Deviates: The name of a Pods, Object or External metric and the autoscaler's target determine its value. Its selector
- * and its described object do not.
+ * and its described object do not. (row ideal-metrics)
  * Deviates: Metrics are read without a network or a metrics-server, and follow a change of load at once. A load's
- * memory is only reported: it causes no eviction and no OOM kill.
+ * memory is only reported: it causes no eviction and no OOM kill. (row ideal-metrics)
  */
 import type { MetricQuery, Metrics, MetricsRequest, PodMetrics, Reading } from "#impl/ports/metrics.ts"
 import { isSameQuery, queryOf, usageItem, valueItems } from "#impl/sim/metrics/queries.ts"

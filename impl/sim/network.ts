@@ -222,7 +222,7 @@ export class SimNetwork {
    * Sends one SYN. Returns false if no response will come. A paused process does not respond either: its kernel would
    * accept the connection, but the TLS handshake would stall.
    * Deviates: The TLS handshake has no timeout of its own (10 s in client-go): a dial to a paused process behaves like
-   * an unanswered SYN.
+   * an unanswered SYN. (row outage-timing)
    */
   #sendSyn(from: Address, owner: ProcessScheduler, to: string, over: Socket, dial: Dial): boolean {
     const target = this.#resolve(from, to)

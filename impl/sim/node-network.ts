@@ -24,7 +24,10 @@ export class SimNodeNetwork implements NetworkNode {
   boots = 0
   /** The time until which a writer holds the rules lock. */
   #lockedUntil_us = 0
-  /** Deviates: Only one process per machine, kube-proxy, can listen on the host network beside the pods. */
+  /**
+   * Deviates: Only one process per machine, kube-proxy, can listen on the host network beside the pods. No property
+   * sees this, because no other simulated process listens there.
+   */
   #server: Server | undefined
   readonly #fabric: Fabric
   readonly #namespaces = new Map<string, Namespace>()
@@ -32,6 +35,7 @@ export class SimNodeNetwork implements NetworkNode {
   /**
    * The sandboxes with hostNetwork.
    * Deviates: Two pods with hostNetwork can listen on one port of a node. The older one gets the connections.
+   * (row port-conflicts)
    */
   readonly #onHost = new Set<Namespace>()
 

@@ -2,9 +2,12 @@
  * What a write does to the stored objects, in the exhaustive search.
  * Source: apiserver pkg/registry/generic/registry/store.go Create, Update, Delete; registry/core/pod/strategy.go
  *         CheckGracefulDelete; storage.go BindingREST; plugin/pkg/admission/defaulttolerationseconds, v1.36.
- * Deviates: One request may write both the spec and the status.
+ * Deviates: One request may write both the spec and the status. No verdict rests on this, because the exhaustive search
+ * claims *held* only of its scopes, and the simulator must repeat its counterexamples.
  * Deviates: Outside a user's design, the search validates no object, and a binding adds no condition PodScheduled. The
- * generation stays 1 there, and a change of the spec sets status.observedGeneration to 0 instead.
+ * generation stays 1 there, and a change of the spec sets status.observedGeneration to 0 instead. No verdict rests on
+ * this, because the exhaustive search claims *held* only of its scopes, and the simulator must repeat its
+ * counterexamples.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isVersion, versionOf, withoutVersions } from "#model/composition/resource-versions.ts"

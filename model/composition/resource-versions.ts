@@ -37,7 +37,8 @@ export const mentionsVersion = (value: object): boolean => anyVersion.test(JSON.
 
 /**
  * The value after one more write of the object. No cache shows a version of `age_max`.
- * Deviates: Two remembered versions of one object are equal once both have that age.
+ * Deviates: Two remembered versions of one object are equal once both have that age. No verdict rests on this, because
+ * the exhaustive search claims *held* only of its scopes, and the simulator must repeat its counterexamples.
  */
 export const aged = <Value extends object>(value: Value, written: Stored, age_max: number): Value => {
   const stem = stemOf(written)

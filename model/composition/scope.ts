@@ -126,7 +126,8 @@ const partsOf = ({ change, movers, properties, sequences }: RuleScope<object>): 
  * Declares that the scope's present movers, changes and properties treat all nodes and zones alike: none depends on a
  * name, stores a generated one, or changes a Node's metadata. The search then merges the states that differ only in
  * those names. A name that the scope's objects or `laterObjects` mention stays distinct.
- * Deviates: In such a scope, a process's caches of pods, Nodes and PVCs lag together.
+ * Deviates: In such a scope, a process's caches of pods, Nodes and PVCs lag together. No verdict rests on this, because
+ * the exhaustive search claims *held* only of its scopes, and the simulator must repeat its counterexamples.
  */
 export const withSymmetry = <Scope extends RuleScope<object>>(
   scope: Scope,

@@ -3,7 +3,8 @@
  * node, as with WaitForFirstConsumer, and later pods of that name must run in that zone.
  * Source: plugins/volumebinding/binder.go AssumePodVolumes, checkBoundClaims, v1.36.
  * Deviates: One claim stands for all of a pod's claims. It is created with the binding, and the rules for volumes are
- * not searched: the scheduler's view has the nodes of other zones as cordoned.
+ * not searched: the scheduler's view has the nodes of other zones as cordoned. No verdict rests on this, because the
+ * exhaustive search claims *held* only of its scopes, and the simulator must repeat its counterexamples.
  */
 import type { Caches } from "#model/caches.ts"
 import { metadataOf } from "#model/composition/new-objects.ts"

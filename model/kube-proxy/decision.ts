@@ -6,7 +6,8 @@
  * Errors: the kernel applies the whole table or nothing. A failed sync is repeated after 30 s, or with the next change.
  * Source: pkg/proxy/iptables/proxier.go, pkg/proxy/topology.go CategorizeEndpoints, pkg/proxy/endpointslicecache.go,
  *         v1.36.
- * Deviates: The rules cover TCP over IPv4, and not loadBalancerSourceRanges.
+ * Deviates: The rules cover TCP over IPv4, and not loadBalancerSourceRanges. No verdict rests on this, because the
+ * table of fields has those gaps.
  */
 import { decisionChart } from "#model/decision-chart.ts"
 import type { Condition, Rule } from "#model/described.ts"

@@ -17,14 +17,14 @@ export const generateNameAttempts_max = 8 // maxNameGenerationCreateAttempts; re
 export const etcdDialBackoff_ms = 1_000 // gRPC backoff.DefaultConfig BaseDelay; grpc-go, v1.7x
 /**
  * Deviates: The back-off for dialling etcd is capped at 8 s, so that liveness deadlines stay short; gRPC's cap is 120
- * s. ASSUMED.
+ * s. (row outage-timing) ASSUMED.
  */
 export const etcdDialBackoff_max_ms = 8_000
 export const etcdReadAttempts_max = 3 // one per endpoint; clientv3 retries reads on Unavailable. ASSUMED
 export const etcdWatchRetry_ms = 100 // clientv3 watch.go backoff is 100 ms at most, v3.8
 /**
  * Deviates: Retries of an etcd watch back off to 800 ms; clientv3 stays at 100 ms, which would dominate a run without a
- * leader. ASSUMED.
+ * leader. (row outage-timing) ASSUMED.
  */
 export const etcdWatchRetry_max_ms = 800
 export const etcdCompaction_ms = 300_000 // --etcd-compaction-interval; storagebackend DefaultCompactInterval, v1.36

@@ -65,7 +65,7 @@ export const duplicateDelay_us_max = 20_000 // ASSUMED
 export const retransmission_ms = 200 // TCP_RTO_MIN; include/net/tcp.h, Linux 6.12
 /**
  * Longest that a stalled stream waits after its link came back.
- * Deviates: TCP retransmission backs off to at most 5 s; Linux goes up to 120 s.
+ * Deviates: TCP retransmission backs off to at most 5 s; Linux goes up to 120 s. (row outage-timing)
  */
 export const retransmission_ms_max = 5_000 // ASSUMED: shorter than the keep-alive, so that healing is visible
 export const synRetries_ms: ReadonlyArray<number> = [1_000, 3_000, 7_000, 15_000] // tcp_syn_retries; tcp(7)

@@ -3,7 +3,7 @@
  *
  * Source: CEL's language definition; apiserver pkg/cel/environment/base.go, v1.36.
  * Deviates: The cost of a CEL expression is not estimated in advance, so Plimsoll accepts a rule on an unbounded list
- * that Kubernetes rejects as too expensive. One evaluation may take 3,000,000 operations.
+ * that Kubernetes rejects as too expensive. One evaluation may take 3,000,000 operations. (row lenient-validation)
  *
  * The dialect needs object literals, optional entries, types from a schema, nanoseconds and a cost limit, which
  * @marcbachmann/cel-js lacks. An integration test compares traces/fixtures/api/cel.tsv with kube-apiserver.

@@ -2,6 +2,7 @@
  * Parses a CronJob's schedule. croner's syntax differs from Kubernetes', so it gets only lists of numbers, and always a
  * time zone, so that the host's has no effect. Source: robfig/cron v3 parser.go ParseStandard, constantdelay.go.
  * Deviates: A CronJob's schedule follows croner in the hour that daylight saving time skips or repeats.
+ * (row daylight-saving)
  */
 import { Cron } from "croner"
 import { ownValue } from "#model/objects/own.ts"

@@ -43,7 +43,8 @@ export const defaultHorizontalPodAutoscaler = (given: HorizontalPodAutoscaler): 
 
 /**
  * Converts an autoscaling/v1 object, or a merge patch of one, to autoscaling/v2. Anything else is returned unchanged.
- * Deviates: The annotations in which autoscaling/v1 carries other metrics and the behavior are not converted.
+ * Deviates: The annotations in which autoscaling/v1 carries other metrics and the behavior are not converted. No
+ * verdict rests on this, because the table of fields has that gap.
  */
 export const asVersion2 = (given: object, isPatch = false): object => {
   const { apiVersion, spec, status: _status, ...rest } = given as Readonly<Record<string, unknown>>

@@ -40,7 +40,10 @@ export const defaultLimitRange = (range: LimitRange): LimitRange => {
   return { ...range, spec: { limits: (limits ?? []).map(defaultItem) } }
 }
 
-/** Deviates: A LimitRange without a name is named after its UID; Kubernetes generates a separate UUID. */
+/**
+ * Deviates: A LimitRange without a name is named after its UID; Kubernetes generates a separate UUID.
+ * (row generated-names)
+ */
 export const namedLimitRange = (range: LimitRange): LimitRange => range.metadata.name !== "" ? range
   : { ...range, metadata: { ...range.metadata, name: range.metadata.uid } }
 

@@ -2,7 +2,7 @@
  * Validates the metadata of all kinds, and updates to it.
  * Source: apimachinery api/validation/objectmeta.go, apis/meta/v1/validation; apiserver
  * registry/rest/{create,update}.go.
- * Deviates: Identical owner references are all stored. Kubernetes keeps one and warns.
+ * Deviates: Identical owner references are all stored. Kubernetes keeps one and warns. (row repeated-owner)
  */
 import {
   type Causes, each, forbidden, immutable, invalidValue, notNegative, required, tooLong

@@ -74,7 +74,7 @@ const validateTaints = (taints: ReadonlyArray<Taint>, field: string): Causes => 
   ]
 })
 
-/** Deviates: An IPv6 podCIDR is validated only for its characters. */
+/** Deviates: An IPv6 podCIDR is validated only for its characters. (row lenient-validation) */
 const isCidr = (text: string): boolean => {
   const v4 = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})\/(\d{1,2})$/.exec(text)
   if (v4 !== null) return v4.slice(1, 5).every((part) => Number(part) <= 255) && Number(v4[5]) <= 32

@@ -3,7 +3,8 @@
  *
  * Source: kubernetes apis/core/v1/defaults.go SetDefaults_PersistentVolumeClaim; apis/core/validation
  * ValidatePersistentVolumeClaim and related, v1.36.
- * Deviates: The error for a changed spec of a claim contains no diff.
+ * Deviates: The error for a changed spec of a claim contains no diff. No property sees this, because a trace has only
+ * the code and the reason of a rejection.
  */
 import { type Causes, each, forbidden, immutable, invalidValue, oneOf, required } from "#model/objects/causes.ts"
 import { equal } from "#model/objects/equality.ts"

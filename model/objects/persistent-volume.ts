@@ -3,7 +3,8 @@
  *
  * Source: kubernetes apis/core/v1/defaults.go SetDefaults_PersistentVolume; apis/core/validation
  * ValidatePersistentVolume and related, v1.36.
- * Deviates: The error for a changed source of a PersistentVolume contains no diff.
+ * Deviates: The error for a changed source of a PersistentVolume contains no diff. No property sees this, because a
+ * trace has only the code and the reason of a rejection.
  */
 import { betaNodeLabels } from "#model/objects/beta-node-labels.ts"
 import {

@@ -24,6 +24,7 @@
  * These names apply unless the topology has `programs`; see programs/generic.ts.
  * Any other argument makes the program exit at once with code 2. An image with an unknown name cannot be pulled.
  * Deviates: Only the last segment of an image's name selects its program; registry, tag and digest are ignored.
+ * (row predicted-programs)
  */
 import { ownValue } from "#model/objects/own.ts"
 import type { GivenContainer } from "#model/objects/pod.ts"

@@ -4,7 +4,8 @@
  *
  * Source: kubernetes apis/core/validation ValidateResourceQuota and related; registry/core/resourcequota/strategy.go,
  * v1.36.
- * Deviates: The API server gives no warning when a quota's requests exceed its limits.
+ * Deviates: The API server gives no warning when a quota's requests exceed its limits. No property sees this, because a
+ * trace has no warnings.
  */
 import { type Causes, each, immutable, invalidValue, required } from "#model/objects/causes.ts"
 import type { NamespacedMeta, Quantities, Replace, Schemas } from "#model/objects/metadata.ts"

@@ -1,7 +1,8 @@
 /**
  * The type and validation of a stored Secret. Source: kubernetes apis/core/v1 {defaults,conversion}.go (stringData is
  * written over data); apis/core/validation ValidateSecret, ValidateSecretUpdate, v1.36.
- * Deviates: The error about an invalid Docker configuration does not have the words of Go's JSON parser.
+ * Deviates: The error about an invalid Docker configuration does not have the words of Go's JSON parser. No property
+ * sees this, because a trace has only the code and the reason of a rejection.
  */
 import { type Causes, each, immutable, invalidValue, required, tooLong } from "#model/objects/causes.ts"
 import { bytesOf, data_max_bytes, dataKey, immutableData } from "#model/objects/config-map.ts"

@@ -1,6 +1,7 @@
 /**
  * The defaults and validation of the built-in kinds that are only stored, by kind.
  * Deviates: Events, RBAC and webhook configurations have only the most common validation rules.
+ * (row lenient-validation)
  */
 import { type Causes, invalidValue } from "#model/objects/causes.ts"
 import type { Schemas } from "#model/objects/metadata.ts"

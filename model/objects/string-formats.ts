@@ -2,7 +2,7 @@
  * The formats of strings in the schema of a custom resource.
  * Source: kube-openapi pkg/validation/strfmt, v1.36.
  * Deviates: In a custom resource, the formats isbn and creditcard accept every string, and email and hostname some
- * that Kubernetes rejects.
+ * that Kubernetes rejects. (row lenient-validation)
  */
 import { parseAddress, parseRange } from "#model/objects/ip.ts"
 import { dnsLabel, dnsSubdomain } from "#model/objects/names.ts"

@@ -2,7 +2,7 @@
  * The type and validation of a stored VolumeAttachment, a request to attach a volume to a node. Spec:
  * model/controllers/attach-detach.ts.
  * Source: kubernetes apis/storage/validation ValidateVolumeAttachment and related, v1.36.
- * Deviates: The inline volume of a VolumeAttachment is not validated.
+ * Deviates: The inline volume of a VolumeAttachment is not validated. (row lenient-validation)
  */
 import { type Causes, each, forbidden, immutable, invalidValue, required } from "#model/objects/causes.ts"
 import { equal } from "#model/objects/equality.ts"

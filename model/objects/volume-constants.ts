@@ -74,7 +74,7 @@ const none: ReadonlyArray<string> = []
 
 /**
  * The name of the VolumeAttachment for a volume and a node.
- * Deviates: A VolumeAttachment's name is not a hash of the volume handle, driver and node.
+ * Deviates: A VolumeAttachment's name is not a hash of the volume handle, driver and node. (row generated-names)
  */
 export const attachmentNameOf = (volume: string, node: string): string => `csi-${volume}-${node}`
 

@@ -3,6 +3,7 @@
  * Source: WarningsOnCreate and WarningsOnUpdate of the strategies in kubernetes pkg/registry, v1.36.
  * Deviates: A CIDR or an endpoint address in a non-standard form gets no warning. Nor does an invalid key pair in a
  * Secret, a ResourceQuota with a request above its limit, a Node, a ResourceSlice, a CSI object or an admission rule.
+ * No property sees this, because a trace has no warnings.
  */
 import { isAtLeast } from "#model/kinds/releases.ts"
 import { type CronJob } from "#model/objects/cron-job.ts"

@@ -4,7 +4,7 @@
  *
  * Source: kubernetes plugin/pkg/admission/limitranger/admission.go, v1.36.
  * Deviates: A LimitRange applies only once the API server's cache has it; Kubernetes also falls back to a live list
- * every 30 s.
+ * every 30 s. (row admission-caches)
  */
 import type { Cachers } from "#impl/api-server/base.ts"
 import type { LimitRange, LimitRangeItem } from "#model/objects/limit-range.ts"

@@ -3,7 +3,8 @@
  * and pod templates.
  *
  * Source: pod-security-admission admission/admission.go, api/helpers.go, v1.36.
- * Deviates: Pod Security has no cluster-wide defaults or exemptions, and its mode `audit` has no effect.
+ * Deviates: Pod Security has no cluster-wide defaults or exemptions, and its mode `audit` has no effect. No property
+ * sees this, because a default cluster has neither, and `audit` writes only to the audit log.
  */
 import { cachedList, cachedNamed } from "#impl/api-server/admission/cached.ts"
 import { baseline } from "#impl/api-server/admission/pod-security/baseline.ts"

@@ -6,7 +6,7 @@
  * together. If the request fails afterwards, the charge remains until the quota controller's next sync.
  * Source: apiserver pkg/admission/plugin/resourcequota/{controller,resource_access}.go, v1.36.
  * Deviates: Each request is charged to its quota in a write of its own; Kubernetes batches the waiting requests.
- * A change of a pod's deadline is not charged; the controller counts it later.
+ * A change of a pod's deadline is not charged; the controller counts it later. (row quota-charges)
  */
 import { Effect, Result, Semaphore } from "effect"
 import type { Base } from "#impl/api-server/base.ts"

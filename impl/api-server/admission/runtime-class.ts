@@ -3,6 +3,7 @@
  *
  * Source: kubernetes plugin/pkg/admission/runtimeclass/admission.go, v1.36.
  * Deviates: Of a RuntimeClass's tolerations only exact duplicates are dropped; Kubernetes also drops implied ones.
+ * (row implied-tolerations)
  */
 import { Effect } from "effect"
 import { cachedNamed } from "#impl/api-server/admission/cached.ts"

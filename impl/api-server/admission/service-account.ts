@@ -4,7 +4,7 @@
  *
  * Deviates: The suffix of the token volume's name is derived from the ServiceAccount instead of being random per pod,
  * so that pods of one template can share their container objects. The ServiceAccount plugin has no rules for mirror
- * pods or mountable secrets.
+ * pods or mountable secrets. The table of fields has the latter. (row generated-names) (row mirror-pod-defaults)
  * Source: kubernetes plugin/pkg/admission/serviceaccount/admission.go, v1.36.
  */
 import { Effect } from "effect"

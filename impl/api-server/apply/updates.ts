@@ -3,6 +3,7 @@
  *
  * Deviates: Objects that components create have no `managedFields` until a client applies to them. A path names the
  * same field in all versions of a custom resource, and entries are not adapted when a schema makes a field atomic.
+ * (row managed-fields)
  * Source: apimachinery util/managedfields/internal/{managedfieldsupdater,stripmeta,skipnonapplied}.go; GetResetFields
  * of each strategy in pkg/registry, v1.36.
  */
@@ -24,7 +25,7 @@ export interface Writer {
   readonly now_ms: number
 }
 
-/** Deviates: The field manager of every component is kube-controller-manager. */
+/** Deviates: The field manager of every component is kube-controller-manager. (row managed-fields) */
 export const componentManager = "kube-controller-manager"
 
 const setOf = (...paths: ReadonlyArray<string>): FieldSet =>

@@ -2,7 +2,8 @@
  * The CEL rules in the schema of a custom resource (`x-kubernetes-validations`): checks them when the definition is
  * written, and evaluates them on its objects.
  *
- * Deviates: An unchanged value that fails a CEL rule is accepted without Kubernetes' warning.
+ * Deviates: An unchanged value that fails a CEL rule is accepted without Kubernetes' warning. No property sees this,
+ * because a trace has no warnings.
  * Source: apiextensions-apiserver pkg/apiserver/schema/cel/validation.go, pkg/apis/apiextensions/validation, v1.36.
  */
 import { asMessage, attempt } from "#impl/api-server/cel/attempt.ts"

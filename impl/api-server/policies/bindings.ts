@@ -3,6 +3,7 @@
  *
  * Source: apiserver admission/plugin/policy/{generic,matching}, v1.36.
  * Deviates: An admission policy takes effect as soon as the API server's cache has it; Kubernetes needs up to 1 s more.
+ * (row policy-delay)
  */
 import { Effect } from "effect"
 import { cachedList, cachedNamed } from "#impl/api-server/admission/cached.ts"

@@ -3,6 +3,7 @@
  *
  * Source: apiserver admission/plugin/policy/mutating/patch, v1.36.
  * Deviates: In a MutatingAdmissionPolicy, a type name such as `Object.spec` need not match its place.
+ * (row lenient-validation)
  */
 import { type Shape, shapeErrors, shapeOf } from "#impl/api-server/apply/shape.ts"
 import { merge } from "#impl/api-server/apply/values.ts"

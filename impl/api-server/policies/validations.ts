@@ -2,7 +2,8 @@
  * Evaluates the validations of a ValidatingAdmissionPolicy.
  *
  * Source: apiserver admission/plugin/policy/validating/validator.go, v1.36.
- * Deviates: The action Audit and the auditAnnotations of a ValidatingAdmissionPolicy write no audit log.
+ * Deviates: The action Audit and the auditAnnotations of a ValidatingAdmissionPolicy write no audit log. No property
+ * sees this, because neither changes an object or a response.
  */
 import { Expressions, type Inputs } from "#impl/api-server/cel/admission.ts"
 import { asMessage } from "#impl/api-server/cel/attempt.ts"

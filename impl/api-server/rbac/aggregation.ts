@@ -4,6 +4,7 @@
  * Source: kubernetes pkg/controller/clusterroleaggregation, v1.36.
  * Deviates: The aggregation of ClusterRoles runs in every API server, not in the controller manager. It follows nested
  * aggregations in one step, so rules that only circulate in a cycle of aggregated roles are dropped.
+ * (row role-aggregation)
  */
 import { Effect } from "effect"
 import type { ServerContext } from "#impl/api-server/context.ts"

@@ -7,7 +7,7 @@
  *
  * Source: kubernetes plugin/pkg/auth/authorizer/rbac/bootstrappolicy, v1.36, with the default feature gates.
  * Deviates: A starting API server creates the missing default roles and bindings, but does not repair those that were
- * changed.
+ * changed. (row default-roles)
  */
 import { Effect } from "effect"
 import { keyFor } from "#impl/api-server/codec.ts"

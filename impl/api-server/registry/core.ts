@@ -162,6 +162,7 @@ export const replicationcontrollers: Strategy<ReplicationController> = {
  * services/allocation.ts allocates their IPs and ports beforehand.
  * Source: kubernetes registry/core/service/strategy.go.
  * Deviates: A Service of the type ExternalName shows a stored internalTrafficPolicy. Kubernetes hides it on each read.
+ * (row external-name-policy)
  */
 export const services: Strategy<Service> = {
   allowsCreateOnUpdate: true,

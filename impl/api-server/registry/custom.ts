@@ -4,7 +4,7 @@
  * Source: apiextensions-apiserver pkg/registry/customresource/{strategy,status_strategy}.go, v1.36.
  * Deviates: Simulated controllers and expectations read a custom object as it is stored, without the defaults that its
  * definition has gained since. Only a served cluster calls a conversion webhook; otherwise such an object is stored in
- * the version in which it was written.
+ * the version in which it was written. (row definition-delay)
  */
 import { withRuleFailures } from "#impl/api-server/cel/rules.ts"
 import { decodeBody, type Decoded } from "#impl/api-server/decode.ts"

@@ -5,7 +5,7 @@
  * If the server crashes in between, or the write's outcome is unknown, the allocations remain for the repair loop.
  * Deviates: A Service keeps its cluster IP and node ports when its write has an unknown outcome, and an update releases
  * the old values after the write. Kubernetes releases them in the first case, and before the write in the second;
- * either can give one address to two Services.
+ * either can give one address to two Services. (row service-addresses)
  * Source: kubernetes registry/core/service/storage/{alloc,storage}.go, v1.36.
  */
 import { Effect } from "effect"

@@ -3,7 +3,7 @@
  * Spec: model/api-server.ts, chart api-server.object.
  *
  * Deviates: Cluster IPs are IPv4 only. Releasing one deletes only the IPAddress object that existed when the Service
- * gave it up; Kubernetes deletes by name.
+ * gave it up; Kubernetes deletes by name. (row service-addresses)
  * Source: kubernetes registry/core/service/ipallocator/{cidrallocator,ipallocator}.go, v1.36.
  */
 import { Effect } from "effect"

@@ -3,7 +3,7 @@
  * api-server.object.
  *
  * Deviates: The RangeAllocation for node ports stores a list instead of a bitmap, has ordinary metadata, and is created
- * on the first allocation.
+ * on the first allocation. No property sees this, because the API does not serve that object.
  * Source: kubernetes registry/core/service/allocator/storage/storage.go, portallocator/allocator.go, v1.36.
  */
 import { Effect } from "effect"

@@ -4,6 +4,7 @@
  * Source: kubernetes pkg/controlplane/reconcilers/{instancecount,endpointsadapter}.go, v1.36.
  * Deviates: An API server that has stopped stays in the endpoints of `kubernetes`; Kubernetes removes it when its lease
  * expires. The endpoints carry no traffic, and exist only in a cluster that serves Endpoints.
+ * (row own-service-endpoints)
  */
 import { Effect } from "effect"
 import { keyFor } from "#impl/api-server/codec.ts"

@@ -7,7 +7,7 @@
  * Deviates: The repair of cluster IPs and node ports scans the caches every minute and confirms in etcd before it acts.
  * Kubernetes relies on its caches and timestamps, runs after each event and every three minutes, and frees a port after
  * three rounds. No Events are written. A server that has neither found nor written an allocation of node ports stops
- * reading it until a Service has one.
+ * reading it until a Service has one. (row service-addresses)
  * Source: kubernetes registry/core/service ipallocator/controller/repairip.go, portallocator/controller/repair.go,
  * v1.36.
  */

@@ -3,7 +3,7 @@
  * which stands for the API servers. Spec: model/api-server.ts.
  *
  * That Service has the first address of the CIDR, no selector, and a port `https` 443 -> 6443.
- * Deviates: The `kubernetes` Service is reconciled every minute instead of every 10 s.
+ * Deviates: The `kubernetes` Service is reconciled every minute instead of every 10 s. (row own-service-repair)
  * Source: kubernetes pkg/controlplane/controller/{defaultservicecidr,kubernetesservice}, v1.36.
  */
 import { Effect } from "effect"

@@ -3,7 +3,7 @@
  *
  * Source: apiserver util/proxy/proxy.go ResolveEndpoint, v1.36.
  * Deviates: A webhook behind a Service gets no packet. It allows every request unchanged while the Service has a ready
- * endpoint whose pod is not terminating.
+ * endpoint whose pod is not terminating. (row webhook-calls)
  */
 import { cachedList } from "#impl/api-server/admission/cached.ts"
 import type { Cachers } from "#impl/api-server/base.ts"

@@ -1,6 +1,7 @@
 /**
  * Translates between a client's requests and the writes that a user's change sees.
  * Deviates: A patch that the change has altered is sent as an update of the cached version, so it can conflict.
+ * (row changed-patches)
  */
 import { Effect } from "effect"
 import { patchObject } from "#impl/api-server/patch.ts"

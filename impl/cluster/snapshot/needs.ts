@@ -1,7 +1,7 @@
 /**
  * What keeps a pod of a restored cluster from starting: a ConfigMap or Secret that is gone, or a volume in use.
  * Deviates: In a cluster from a snapshot, a volume moves to another node as soon as no running pod has it. There are
- * no VolumeAttachments.
+ * no VolumeAttachments. (row snapshot-nodes)
  */
 import { type ApiObject, isKind, keyOf } from "#model/kinds.ts"
 import type { Pod } from "#model/objects/pod.ts"

@@ -1,6 +1,7 @@
 /**
  * Plays the pods of one node of a restored cluster. No container runs: the evidence decides each pod's status.
  * Deviates: In a cluster from a snapshot, the kubelets run no probes, and neither reject nor evict a pod.
+ * (row snapshot-nodes)
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
@@ -24,7 +25,10 @@ import { timeOf } from "#model/objects/time.ts"
 
 const retry_ms = 10_000 // ASSUMED
 const exit_ms = 2_000 // ASSUMED
-/** Deviates: A longer preStop hook ends after this time, which is beyond the limit of every platform. */
+/**
+ * Deviates: A longer preStop hook ends after this time, which is beyond the limit of every platform.
+ * (row snapshot-nodes)
+ */
 const sleep_max_ms = 65 * 60_000
 /** ASSUMED: the time that the pod of a Job runs, if the snapshot has neither. */
 const newJob_ms = 30_000

@@ -3,7 +3,8 @@
  * List with it, and Helm validates and patches with it.
  *
  * Source: apiextensions-apiserver pkg/controller/openapi/v2/conversion.go, v1.36.
- * Deviates: OpenAPI v2 lacks what the v3 documents lack. Parameters are repeated, not shared by reference.
+ * Deviates: OpenAPI v2 lacks what the v3 documents lack. Parameters are repeated, not shared by reference. No property
+ * sees this, because it changes only a response to a read.
  */
 import type { ApiResource } from "#impl/http/api-resources.ts"
 import { partOf, refPrefix } from "#impl/http/openapi.ts"

@@ -3,7 +3,7 @@
  *
  * Source: apimachinery pkg/runtime/serializer/protobuf and pkg/util/framer, v1.36.
  * Deviates: A protobuf response omits the absent fields that Go sends with their zero value. The decoded objects are
- * the same.
+ * the same. No property sees this, because it changes only the encoding of a message.
  */
 import type { Field, Type } from "protobufjs"
 import { protobuf } from "#impl/http/protobuf/library.ts"

@@ -43,7 +43,8 @@ export const networkPrinters: Printers = {
   endpointslices: ({ addressType, endpoints, ports }: Api<"discovery.v1.EndpointSlice">, { age, name }) => [
     name, addressType ?? "", abridged((ports ?? []).map((one) => String(one.port ?? one.name ?? "*"))) || unset,
     abridged((endpoints ?? []).flatMap(({ addresses }) => addresses ?? [])) || unset, age],
-  // Deviates: The row of an IPAddress has no age. Kubernetes appends one, although the table has no such column.
+  // Deviates: The row of an IPAddress has no age. Kubernetes appends one, although the table has no such column. No
+  // property sees this, because it changes only a response to a read.
   ipaddresses: ({ spec }: Api<"networking.v1.IPAddress">, { name }) => {
     const parent = spec?.parentRef
     return [name, !parent ? none : pathCell(qualified(parent.resource, parent.group).toLowerCase(),

@@ -34,7 +34,10 @@ const webhookCells: Printer<{ readonly webhooks?: ReadonlyArray<unknown> }> = ({
 const paramKindCell = (param: Api<"admissionregistration.v1.ParamKind"> | undefined): string =>
   param ? pathCell(param.apiVersion, param.kind) : unset
 
-/** Deviates: The row of a policy binding has its selector as in a query, where Kubernetes prints its Go struct. */
+/**
+ * Deviates: The row of a policy binding has its selector as in a query, where Kubernetes prints its Go struct. No
+ * property sees this, because it changes only a response to a read.
+ */
 const policyBindingCells: Printer<Api<"admissionregistration.v1.ValidatingAdmissionPolicyBinding">> = (
   { spec }, { age, name }
 ) => {
@@ -73,7 +76,8 @@ export const policyPrinters: Printers = {
     name, spec?.validations?.length ?? 0, paramKindCell(spec?.paramKind), age],
   mutatingadmissionpolicybindings: policyBindingCells,
   validatingadmissionpolicybindings: policyBindingCells,
-  // Deviates: The table of FlowSchemas is in the order of the list. Kubernetes sorts it by matching precedence.
+  // Deviates: The table of FlowSchemas is in the order of the list. Kubernetes sorts it by matching precedence. No
+  // property sees this, because it changes only a response to a read.
   flowschemas: ({ spec, status }: Api<"flowcontrol.v1.FlowSchema">, { age, name }) => [
     name, spec?.priorityLevelConfiguration?.name ?? "", spec?.matchingPrecedence || 1_000,
     spec?.distinguisherMethod?.type ?? none, age, conditionOf(status, "Dangling")?.status ?? "?"],

@@ -5,7 +5,7 @@
  * impaired, for the time at which the next ping would be due, so a healthy connection needs no timer. A paused process
  * neither sends nor answers pings, although its kernel still accepts frames for it.
  * Deviates: Both ends of a connection send keep-alive pings, timed by simulated time instead of their machine's clock.
- * In Kubernetes only the client does.
+ * In Kubernetes only the client does. (row outage-timing)
  */
 import type { Connection, ConnectionHandler, Socket } from "#impl/ports.ts"
 import type { Timer } from "#impl/sim/kernel.ts"
@@ -161,6 +161,7 @@ export class End implements Connection, LinkListener {
   /**
    * The next retransmission of a real process's segment gets through.
    * Deviates: A simulated component's frame keeps the delay that it got when it was sent, up to 51 s.
+   * (row outage-timing)
    */
   lossEnded(): void {
     const { first } = this.#outbox

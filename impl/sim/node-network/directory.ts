@@ -1,6 +1,7 @@
 /**
  * The stored objects that the network plugin and the cluster's DNS act on.
  * Deviates: The network plugin and DNS learn of a change at its commit, on every node at once, and never fail.
+ * (row pod-network)
  */
 import type { StoreChange } from "#model/events.ts"
 import type { ApiObject, Objects } from "#model/kinds.ts"

@@ -2,7 +2,7 @@
  * A connection with one request and one response. The client's kernel sends SYNs until it gets a reply. A node's rules
  * choose a backend once, and all later packets go there. Lost packets are retransmitted with doubling delays.
  * Deviates: A request to a pod travels with the first packet. A connection notices an unreported container exit only
- * when its response is due.
+ * when its response is due. (row pod-network)
  */
 import type { Backend, Listener, NetworkRequest, Response, ServiceRule, Verdict } from "#impl/ports/node-network.ts"
 import type { Serving } from "#impl/ports/cloud.ts"
@@ -161,6 +161,7 @@ export class Exchange implements Connection {
   /**
    * The kernel accepts the connection; the process responds when it next runs.
    * Deviates: A process on the host network that dies after the kernel accepted a connection sends no reset.
+   * (row pod-network)
    */
   #deliverToHostServer({ answer, owner }: Server, port: number): void {
     if (this.#isAccepted) return
@@ -173,7 +174,10 @@ export class Exchange implements Connection {
     })
   }
 
-  /** Deviates: A client in a pod keeps its source address on the way to another node, as an external client does. */
+  /**
+   * Deviates: A client in a pod keeps its source address on the way to another node, as an external client does.
+   * (row pod-network)
+   */
   #applyRule(node: NetworkNode, rule: ServiceRule, verdict: Verdict, via: Via): void {
     // A retransmission on a slow link goes to the same backend as the first packet.
     if (this.#backend !== undefined) return this.#sendToBackend(this.#backend)

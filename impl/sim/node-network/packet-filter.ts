@@ -1,7 +1,7 @@
 /**
  * The network plugin's enforcement of NetworkPolicies. Spec: model/node-network/network-policy.ts.
  * Deviates: An ipBlock also matches pods, and a load balancer keeps its client's address; both depend on the plugin.
- * The address of the cluster's DNS is unknown, so every ipBlock is taken to contain it.
+ * The address of the cluster's DNS is unknown, so every ipBlock is taken to contain it. (row pod-network)
  */
 import type { Directory, Policy } from "#impl/sim/node-network/directory.ts"
 import type { StandIn } from "#model/events/node-network.ts"

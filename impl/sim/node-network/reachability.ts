@@ -1,7 +1,7 @@
 /**
  * Decides whether a container reaches a Service, or a majority of its peers, at this instant.
  * Deviates: A container's needs send no packets. They follow the node's rules, the links, the NetworkPolicies and the
- * listeners, and one backend that answers is enough.
+ * listeners, and one backend that answers is enough. (row pod-network)
  */
 import type { Backend } from "#impl/ports/node-network.ts"
 import type { Fabric } from "#impl/sim/node-network/fabric.ts"

@@ -3,7 +3,9 @@
  * Source: apiserver pkg/registry/rest/{create,update,delete}.go; apiextensions-apiserver
  *         pkg/registry/customresource/strategy.go; plugin/pkg/admission/{nodetaint,storage}; registry/core/pod/storage
  *         setPodNodeAndMetadata, v1.36.
- * Deviates: Every custom resource counts its generations as one with the status subresource does.
+ * Deviates: Every custom resource counts its generations as one with the status subresource does. No verdict rests on
+ * this, because the exhaustive search claims *held* only of its scopes, and the simulator must repeat its
+ * counterexamples.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import {

@@ -2,7 +2,8 @@
  * The garbage collector in the search of a user's design. It proposes writes for an object, and makes
  * those that its decision chart allows.
  * Source: pkg/controller/garbagecollector/garbagecollector.go attemptToDeleteItem, attemptToOrphanWorker, v1.36.
- * Deviates: It finds the dependents of an owner among the stored objects, and not in a cache.
+ * Deviates: It finds the dependents of an owner among the stored objects, and not in a cache. No verdict rests on this,
+ * because the exhaustive search claims *held* only of its scopes, and the simulator must repeat its counterexamples.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Cache } from "#model/caches.ts"

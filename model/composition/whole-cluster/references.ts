@@ -3,7 +3,8 @@
  * Source: plugins/volumebinding/volume_binding.go podHasPVCs; pkg/controller/statefulset/stateful_pod_control.go
  *         createPersistentVolumeClaims; pkg/controller/volume/pvcprotection; pkg/kubelet/kubelet_pods.go, v1.36.
  * Deviates: Every claim gets a volume that any node can attach, and the search has neither PersistentVolumes nor
- * VolumeAttachments.
+ * VolumeAttachments. No verdict rests on this, because the exhaustive search claims *held* only of its scopes, and the
+ * simulator must repeat its counterexamples.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import type { Mover, Observed, Sync } from "#model/composition/mover.ts"

@@ -1,6 +1,8 @@
 /**
  * The API server's defaults and validation for the objects of a user's design.
- * Deviates: The search validates no status. Of a kind that `rulesByKind` lacks, it validates only the metadata.
+ * Deviates: The search validates no status. Of a kind that `rulesByKind` lacks, it validates only the metadata. No
+ * verdict rests on this, because the exhaustive search claims *held* only of its scopes, and the simulator must repeat
+ * its counterexamples.
  */
 import { patched, type Stored } from "#model/composition/requests.ts"
 import type { Causes } from "#model/objects/causes.ts"

@@ -3,7 +3,7 @@
  *
  * Source: CEL's language definition, "Gradual Type Checking"; cel-go cel/validator.go.
  * Deviates: The CEL type checker treats all object types as compatible, and does not check the item types of the
- * lists that functions receive.
+ * lists that functions receive. (row lenient-validation)
  */
 import type { Library } from "#model/objects/cel/library.ts"
 import { type Entry, literalText, type Node, type NodeOf, unescaped } from "#model/objects/cel/syntax.ts"

@@ -3,6 +3,7 @@
  *
  * Source: pkg/apis/resource/v1/defaults.go, pkg/apis/resource/validation/validation.go, v1.36.
  * Deviates: Of a ResourceClaim, the API server does not validate `tolerations`, `capacity` and `status.devices`.
+ * (row lenient-validation)
  */
 import { claimItems_max, consumers_max, subRequests_max } from "#model/limits/devices.ts"
 import { type Causes, forbidden, oneOf } from "#model/objects/causes.ts"

@@ -3,7 +3,7 @@
  *
  * Source: pkg/apis/resource/validation/validation.go, v1.36.
  * Deviates: Of a ResourceSlice's devices, the API server validates only the attributes, and the names of the devices
- * and of their capacities.
+ * and of their capacities. (row lenient-validation)
  */
 import { attributeValue_max, deviceAttributes_max, sliceDevices_max } from "#model/limits/devices.ts"
 import { type Causes, tooLong, tooMany } from "#model/objects/causes.ts"

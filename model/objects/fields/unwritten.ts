@@ -16,14 +16,23 @@ const managedFields: Path = "metadata.managedFields"
 
 /** By kind. */
 export const unwrittenFields: ReadonlyMap<string, ReadonlyArray<Path>> = new Map([
-  /** Deviates: The API server does not record who has created a CertificateSigningRequest. */
+  /**
+   * Deviates: The API server does not record who has created a CertificateSigningRequest. No verdict rests on this,
+   * because a claim that reads such a field is inconclusive.
+   */
   ["CertificateSigningRequest", ["spec.username", "spec.uid", "spec.groups", "spec.extra"]],
   ["EndpointSlice", [managedFields]],
   ["Job", [managedFields]],
   ["ReplicaSet", [managedFields]],
-  /** Deviates: After a conflict of names, a simulated definition does not list its plural as accepted. */
+  /**
+   * Deviates: After a conflict of names, a simulated definition does not list its plural as accepted. No verdict rests
+   * on this, because a claim that reads such a field is inconclusive.
+   */
   ["CustomResourceDefinition", ["status.acceptedNames.plural"]],
-  /** Deviates: The container runtime reports no features, no handlers and no user of a container. */
+  /**
+   * Deviates: The container runtime reports no features, no handlers and no user of a container. No verdict rests on
+   * this, because a claim that reads such a field is inconclusive.
+   */
   ["Node", [managedFields, "status.features", "status.runtimeHandlers"]],
   /** As impl/kubelet/phase.ts says. */
   ["Pod", [managedFields, "status.allocatedResources", "status.resources", ...ofEachContainer("user")]],

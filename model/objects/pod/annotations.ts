@@ -2,7 +2,7 @@
  * Validates the annotations that have a meaning on pods.
  * Source: ValidatePodSpecificAnnotations, ValidatePodSpecificAnnotationUpdates in apis/core/validation, v1.36.
  * Deviates: A pod's deprecated seccomp and AppArmor annotations are neither compared with its fields nor copied to
- * them, and the alpha annotation for tolerations is not validated.
+ * them, and the alpha annotation for tolerations is not validated. (row profile-annotations)
  */
 import { type Causes, forbidden } from "#model/objects/causes.ts"
 import { type Format, invalidIf, optionalText } from "#model/objects/field-rules.ts"

@@ -2,6 +2,7 @@
  * The ConfigMaps and Secrets without which a container cannot be created or a volume cannot be mounted.
  * Source: makeEnvironmentVariables in pkg/kubelet/kubelet_pods.go; pkg/volume/{configmap,secret,projected}, v1.36.
  * Deviates: Only a served cluster publishes the ConfigMap kube-root-ca.crt, and a pod never waits for it.
+ * (row root-certificate)
  */
 import { ownValue } from "#model/objects/own.ts"
 import type { Container, PodSpec } from "#model/objects/pod.ts"

@@ -14,7 +14,10 @@ export const isCritical = (pod: Pick<Pod, "metadata" | "spec">): boolean =>
   isStatic(pod) || isMirror(pod) || (pod.spec.priority ?? 0) >= systemCriticalPriority
 export const systemCriticalPriority = 2_000_000_000 // pkg/apis/scheduling/types.go, v1.36
 
-/** Deviates: All static pods are in one namespace. */
+/**
+ * Deviates: All static pods are in one namespace. No property sees this, because no input can name another namespace
+ * for one.
+ */
 export const staticNamespace = "kube-system"
 const sourceKey = "kubernetes.io/config.source"
 const hashKey = "kubernetes.io/config.hash"
@@ -38,6 +41,7 @@ const hash = (text: string, basis: number): string => {
 /**
  * The pod of a manifest. Its uid is a hash, so any change gives a new pod, and the same manifest gives the same one.
  * Deviates: With an empty `spec.resources`, a static pod has the QoS class of 1.36 in every release.
+ * (row mirror-pod-defaults)
  */
 export const staticPod = ({ name, spec: given }: Manifest, node: string): Pod => {
   const text = JSON.stringify([node, name, given])

@@ -1,6 +1,7 @@
 /**
  * Follows an exec probe that tests a file which the container's own script creates or removes.
- * Deviates: `ls` of a missing file exits with 1, as in BusyBox, and not with 2.
+ * Deviates: `ls` of a missing file exits with 1, as in BusyBox, and not with 2. No property sees this, because a probe
+ * fails with either code.
  */
 import type { Container } from "#model/objects/pod.ts"
 import type { FailingPeriod } from "#model/objects/programs.ts"

@@ -1,7 +1,7 @@
 /**
  * The program of a container in a cluster that runs any image (`topology.programs`). It follows from the pod's spec and
  * from settings; see docs/reference/simulated-cluster.md.
- * Deviates: Two containers of a pod never compete for a port: the first that lists it gets it.
+ * Deviates: Two containers of a pod never compete for a port: the first that lists it gets it. (row port-conflicts)
  */
 import { declaredPolicyOf } from "#model/objects/pod/restart-rules.ts"
 import { failingChecksOf } from "#model/objects/programs/failing-checks.ts"

@@ -4,7 +4,7 @@
  * Source: POSIX.1-2024, "Shell Command Language".
  * Deviates: A script knows only whether the files exist that it has created or removed, and a command of the image is
  * assumed to succeed. The prediction stops at a condition that depends on more, and at a function, a subshell, `case`
- * or a background job.
+ * or a background job. (row predicted-programs)
  */
 import { type AndOr, type Command, type For, type If, parse, type Statement, type While } from "unbash"
 import { Files, type FileStates, isFilePath } from "#model/objects/programs/shell/files.ts"

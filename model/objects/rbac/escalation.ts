@@ -13,7 +13,7 @@ import type { Status } from "#model/objects/status.ts"
 
 /**
  * Deviates: The check for privilege escalation expands at most 100,000 permissions; Kubernetes has no limit. Without
- * one, the product of a rule's lists could stall the simulator.
+ * one, the product of a rule's lists could stall the simulator. (row client-requests)
  */
 const permissions_max = 100_000
 

@@ -3,7 +3,7 @@
  *
  * Source: apiserver pkg/quota/v1/{resources,generic/evaluator}.go; kubernetes pkg/quota/v1/evaluator/core
  * {pods,services,registry}.go, v1.36.
- * Deviates: The devices of a ResourceClaim do not count as extended resources in a quota.
+ * Deviates: The devices of a ResourceClaim do not count as extended resources in a quota. (row quota-charges)
  */
 import { type ApiObject, type Resource, isKind } from "#model/kinds.ts"
 import { builtInKind } from "#model/kinds/catalogue.ts"

@@ -1,7 +1,8 @@
 /**
  * services: cluster IPs and their families.
  * Deviates: The cluster is single-stack IPv4. A Service that asks for IPv6 or dual stack gets the errors of a
- * single-stack cluster; only a headless Service without a selector may name both families.
+ * single-stack cluster; only a headless Service without a selector may name both families. No verdict rests on this,
+ * because the table of fields has that gap.
  * Source: initIPFamilyFields in registry/core/service/storage/alloc.go; ValidateServiceClusterIPsRelatedFields and
  * validateUpgradeDowngradeClusterIPs in apis/core/validation, v1.36.
  */

@@ -1,7 +1,7 @@
 /**
  * The defaults and validation of FlowSchemas.
  * Source: kubernetes apis/flowcontrol {v1/defaults.go,validation}, v1.36.
- * Deviates: The mandatory FlowSchemas "exempt" and "catch-all" may have any valid spec.
+ * Deviates: The mandatory FlowSchemas "exempt" and "catch-all" may have any valid spec. (row lenient-validation)
  */
 import { type Causes, each, invalidValue, notSupported, required } from "#model/objects/causes.ts"
 import { eachItem, forbiddenIf, invalidIf, requiredIf, requiredText } from "#model/objects/field-rules.ts"

@@ -1,7 +1,7 @@
 /**
  * The defaults and validation of PriorityLevelConfigurations.
  * Source: kubernetes apis/flowcontrol {v1/defaults.go,validation}, v1.36.
- * Deviates: The mandatory level "catch-all" may have any valid spec.
+ * Deviates: The mandatory level "catch-all" may have any valid spec. (row lenient-validation)
  */
 import { type Causes, invalidValue, required } from "#model/objects/causes.ts"
 import { forbiddenIf, ifPresent, invalidIf, requiredChoice } from "#model/objects/field-rules.ts"

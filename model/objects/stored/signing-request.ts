@@ -2,7 +2,7 @@
  * The validation of CertificateSigningRequests.
  * Source: kubernetes apis/certificates/validation, apis/core/validation/names.go ValidateSignerName, v1.36.
  * Deviates: Of a request, only the type of its PEM block is checked. A status is not validated, and the API server
- * does not record the requester in the spec.
+ * does not record the requester in the spec. (row lenient-validation)
  */
 import { type Causes, each, invalidValue, oneOf, required, tooLong } from "#model/objects/causes.ts"
 import { duplicateIf, eachItem, invalidIf, requiredIf } from "#model/objects/field-rules.ts"

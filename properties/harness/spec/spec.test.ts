@@ -36,7 +36,7 @@ describe("the specification", () => {
     const deviations = spec.components.flatMap((component) => component.deviations)
     expect(deviations).toHaveLength(sourceNotes().deviations.length)
     expect(deviations).toContainEqual(
-      { text: "All static pods are in one namespace.", file: "model/objects/pod/static.ts" })
+      { text: expect.stringMatching(/^All static pods are in one namespace\./), file: "model/objects/pod/static.ts" })
   })
 
   it("has a description of every event, and a header for every component with a chart", () => {
