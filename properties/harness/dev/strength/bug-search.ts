@@ -13,7 +13,7 @@ import { Run, run, type Broken, type Options } from "#harness/run.ts"
 import { reduce } from "#harness/shrink/counterexample.ts"
 import type { Weights } from "#harness/generate/swarm.ts"
 import type { RunInput } from "#harness/generate/run-input.ts"
-import { stopwatch } from "#harness/detection/stopwatch.ts"
+import { stopwatch } from "#harness/dev/strength/stopwatch.ts"
 
 /** The index of the first run and the step to the next. */
 export interface Share {

@@ -1,7 +1,7 @@
 /** `npm run case -- ID [TRACE]`: plays one case of a suite on the simulator, and writes its trace. */
 import { mkdirSync, writeFileSync } from "node:fs"
 import { dirname } from "node:path"
-import { checksFromOutside } from "#harness/detection/simulated-suite.ts"
+import { checksFromOutside } from "#harness/dev/strength/simulated-suite.ts"
 import { errorCode } from "#harness/files/bad-input.ts"
 import { record } from "#harness/options/checks.ts"
 import { casesIn, currentId, suites } from "#properties/cases/suites.ts"

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { checksFromOutside, playCases } from "#harness/detection/simulated-suite.ts"
+import { checksFromOutside, playCases } from "#harness/dev/strength/simulated-suite.ts"
 import { casesIn, suites, writtenCasesIn } from "#properties/cases/suites.ts"
 import { runsOf } from "#harness/suite/sharing.ts"
 import { isSampled } from "#harness/dev/strength/suites/generic-defects.ts"

@@ -8,7 +8,7 @@ import { wholeCorpus } from "#harness/generate/corpus.ts"
 import { judging } from "#harness/options/checks.ts"
 import type { Options } from "#harness/run.ts"
 import type { RunInput } from "#harness/generate/run-input.ts"
-import { stopwatch } from "#harness/detection/stopwatch.ts"
+import { stopwatch } from "#harness/dev/strength/stopwatch.ts"
 
 export interface HealthyRun {
   readonly name: string

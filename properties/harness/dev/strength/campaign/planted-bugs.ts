@@ -10,7 +10,7 @@ import { writtenProbes } from "#harness/dev/strength/campaign/written-probes.ts"
 import type { Bug } from "#harness/bugs/bug.ts"
 import { judging } from "#harness/options/checks.ts"
 import { run } from "#harness/run.ts"
-import { stopwatch } from "#harness/detection/stopwatch.ts"
+import { stopwatch } from "#harness/dev/strength/stopwatch.ts"
 
 export interface BugResult {
   readonly id: string

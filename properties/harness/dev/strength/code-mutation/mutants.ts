@@ -11,7 +11,7 @@ import type { Examiner, HealthyRun } from "#harness/dev/strength/campaign/health
 import { allowanceAt, lastingHitsOf, repeatWith } from "#harness/dev/strength/code-mutation/runs.ts"
 import type { SampledMutant } from "#harness/dev/strength/code-mutation/sample.ts"
 import { type Hits, takeHits } from "#harness/dev/strength/code-mutation/switches.ts"
-import { stopwatch } from "#harness/detection/stopwatch.ts"
+import { stopwatch } from "#harness/dev/strength/stopwatch.ts"
 
 const classes = ["killed", "not reached", "without effect", "survived"] as const
 

@@ -19,7 +19,7 @@ import {
 import type * as Campaign from "#harness/dev/strength/campaign/healthy-campaign.ts"
 import type * as Runs from "#harness/dev/strength/code-mutation/runs.ts"
 import { type Hits, switches, takeHits } from "#harness/dev/strength/code-mutation/switches.ts"
-import { stopwatch } from "#harness/detection/stopwatch.ts"
+import { stopwatch } from "#harness/dev/strength/stopwatch.ts"
 
 const minutes = Number(process.env["PLIMSOLL_MUTATION_MINUTES"] ?? 1)
 if (!(minutes > 0)) throw new Error("PLIMSOLL_MUTATION_MINUTES must be a positive number")

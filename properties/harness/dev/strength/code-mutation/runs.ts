@@ -15,7 +15,7 @@ import { inputOf } from "#harness/suite/input.ts"
 import { runsOf } from "#harness/suite/sharing.ts"
 import { casesWithoutSuite } from "#harness/suite/situations.ts"
 import { outcomeProperties } from "#properties/outcome.ts"
-import { stopwatch } from "#harness/detection/stopwatch.ts"
+import { stopwatch } from "#harness/dev/strength/stopwatch.ts"
 
 const ordinary = judging().options
 const checks: Options = { ...ordinary, properties: [...ordinary.properties, ...outcomeProperties] }

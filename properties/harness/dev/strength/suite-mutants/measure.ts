@@ -6,7 +6,7 @@ import { named, type NamedMutant } from "#harness/dev/strength/suite-mutants/lis
 import { takeReach, withProbes } from "#harness/dev/strength/suite-mutants/probes.ts"
 import { reloaderOf } from "#harness/dev/strength/suite-mutants/reload.ts"
 import { type Failure, type Healthy, Search, type Trial } from "#harness/dev/strength/suite-mutants/search.ts"
-import type * as Player from "#harness/detection/suites/play.ts"
+import type * as Player from "#harness/dev/strength/suites/play.ts"
 import type { Case, Suite } from "#properties/cases/case.ts"
 
 /** "unreached": no case executes the mutant. "same value": no case gives its expression another value. */
@@ -32,7 +32,7 @@ interface HealthyRun extends Healthy {
 
 /** ASSUMED: a run that waits for its last deadline has fewer further events. */
 const extraEvents = 10_000
-const player = "#harness/detection/suites/play.ts"
+const player = "#harness/dev/strength/suites/play.ts"
 const options = { seed: 1, findsHotLoops: true, stopsAtViolation: true, extraEvents }
 
 /** The simulator is imported here, because the mutants must have been loaded before. */

@@ -7,7 +7,7 @@
  * their own events.
  */
 import { reasonIfHarmless } from "#harness/dev/strength/suites/harmless.ts"
-import { nameOfRun, play, type Played, runsIn, type SuiteRun } from "#harness/detection/suites/play.ts"
+import { nameOfRun, play, type Played, runsIn, type SuiteRun } from "#harness/dev/strength/suites/play.ts"
 import { countingOccasions, type Occasions, withGenericDefect } from "#harness/bugs/generic-defects.ts"
 import { defectTypes, type GenericDefect, nameOfDefect } from "#harness/bugs/generic-defects/defect.ts"
 import { plural } from "#harness/counts.ts"

@@ -3,7 +3,7 @@ import { Effect } from "effect"
 import { expect, it } from "vitest"
 import { SharedParts } from "#impl/controller/shared-parts.ts"
 import { Informers } from "#impl/informer.ts"
-import { playTogether } from "#harness/detection/simulated-suite.ts"
+import { playTogether } from "#harness/dev/strength/simulated-suite.ts"
 import { casesOf } from "#properties/cases/suites.ts"
 import { outcomeProperties } from "#properties/outcome.ts"
 

@@ -2,7 +2,7 @@ import { Effect } from "effect"
 import { expect, it } from "vitest"
 import { Client } from "#impl/client.ts"
 import { SharedParts } from "#impl/controller/shared-parts.ts"
-import { play } from "#harness/detection/suites/play.ts"
+import { play } from "#harness/dev/strength/suites/play.ts"
 import { casesIn } from "#properties/cases/suites.ts"
 import { serviceAccountSuite } from "#properties/cases/components/service-account.ts"
 

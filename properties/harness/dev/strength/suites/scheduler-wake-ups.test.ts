@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { checksFromOutside, playTogether } from "#harness/detection/simulated-suite.ts"
+import { checksFromOutside, playTogether } from "#harness/dev/strength/simulated-suite.ts"
 import { withGenericDefect } from "#harness/bugs/generic-defects.ts"
 import { casesIn } from "#properties/cases/suites.ts"
 import { schedulerSuite } from "#properties/cases/components/scheduler.ts"
