@@ -3,8 +3,7 @@
  *
  * Source: pkg/controller/daemon/daemon_controller.go syncDaemonSet, update.go, v1.36.
  * Deviates: A DaemonSet's sync deletes before it creates, and takes a step of the rolling update only if it has nothing
- * else to create or delete. The step takes nodes in the cache's order; Kubernetes takes them in random order.
- * (row daemon-set-write-order)
+ * else to create or delete. (row daemon-set-write-order)
  * Deviates: A DaemonSet syncs at the moment when a pod becomes available. Kubernetes waits for a whole minReadySeconds
  * after each sync. (row daemon-set-availability-timer)
  */
@@ -38,6 +37,13 @@ type SyncInput = Seen<"daemonsets", "pods", OwnParts, BackOff>
 const boundThenOldest = (a: Pod, b: Pod): number => Number(!a.spec.nodeName) - Number(!b.spec.nodeName)
   || millisOf(a.metadata.creationTimestamp) - millisOf(b.metadata.creationTimestamp)
   || (a.metadata.name < b.metadata.name ? -1 : 1)
+
+/** Kubernetes ranges over a Go map of the nodes that have pods. The UIDs of those pods give a random order too. */
+const byPodUid = (slots: Census["slots"]): Census["slots"] =>
+  slots.toSorted((a, b) => {
+    const [first, second] = [a.pods[0]?.metadata.uid ?? "", b.pods[0]?.metadata.uid ?? ""]
+    return Number(first > second) - Number(first < second)
+  })
 
 export const censusOf = ({ object: set, owned, readFirst, wall_ms }: SyncInput, hash: string): Census => {
   const nodes = new Map((readFirst as ReadonlyArray<Node>).map((node) => [node.metadata.name, node]))
@@ -136,7 +142,7 @@ export const controller = make<"daemonsets", "pods", OwnParts, BackOff>("daemons
     nodes: setsOfNode
   },
   workers: limits.workers, expects: true, isConsistent: true, act,
-  parts: { manage, roll, order: (slots) => slots },
+  parts: { manage, roll, order: byPodUid },
   memory: () =>
     new BackOff(limits.failedPodBackoff_ms, limits.failedPodBackoff_max_ms, 2 * limits.failedPodBackoff_max_ms)
 })

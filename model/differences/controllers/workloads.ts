@@ -1,6 +1,6 @@
 /** The differences of the controllers of workloads. */
 import { controllerOf } from "#model/controller.ts"
-import { type Change, onChange, onRecreation, type Stored } from "#model/differences/controllers/detectors.ts"
+import { type Change, onChange, onEvent, onRecreation, type Stored } from "#model/differences/controllers/detectors.ts"
 import type { Difference } from "#model/differences/difference.ts"
 import type { Objects } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
@@ -86,16 +86,16 @@ export const workloadDifferences: ReadonlyArray<Difference> = [
   },
   {
     name: "daemon-set-write-order",
-    says:
-      "Kubernetes updates the nodes of a DaemonSet in a random order, and a sync creates pods before it deletes " +
-      "any. The simulator takes the nodes in one order, and deletes first.",
-    fields: ["pods metadata.deletionTimestamp", "pods spec.nodeName"],
+    says: "A sync of Kubernetes' DaemonSet controller creates pods before it deletes any. The simulator deletes first.",
+    fields: ["pods metadata.deletionTimestamp"],
     effect: "lacks",
-    when: "a DaemonSet replaces pods",
-    spreads: true,
-    detector: onChange(
-      "pods",
-      ({ object }) => object.metadata.deletionTimestamp !== undefined && controllerOf(object)?.kind === "DaemonSet"
+    when: "one sync of a DaemonSet both creates and deletes pods",
+    detector: onEvent(
+      ({ entity, event }) =>
+        event.type === "sync.planned" &&
+        entity.startsWith("daemonset:") &&
+        event.creates > 0 &&
+        event.deletes.length > 0
     )
   },
   {
