@@ -76,8 +76,10 @@ export interface Setting {
   readonly onGap: (gap: string) => void
 }
 
-const fieldGap = ({ id }: Property, { field, lacks }: UnfaithfulField): string =>
-  `${id} reads the field ${field}, which the search does not model in full${lacks === undefined ? "" : `: it lacks ${lacks}`}`
+const fieldGap = ({ id }: Property, { field, lacks }: UnfaithfulField): string => {
+  const cause = lacks === undefined ? "" : `: it lacks ${lacks}`
+  return `${id} reads the field ${field}, which the search does not model in full${cause}`
+}
 
 /** A uid only identifies an object, and a Node is a copy of the simulator's. The search writes its conditions. */
 const isExact = (resource: string, { field, part }: UnfaithfulField): boolean =>
@@ -87,7 +89,7 @@ const isExact = (resource: string, { field, part }: UnfaithfulField): boolean =>
 /** That copy has no annotations, and only the labels and the parts of the spec that can affect the workloads. */
 const omittedFromNodes = /^Node (?:metadata\.labels\.|metadata\.annotations$|spec\.(?!taints|unschedulable))/
 
-const fieldWatcher = (property: Property, { hasMinReady, onGap }: Setting): ReadOptions["onField"] => {
+const fieldWatcher = (property: Property, { hasMinReady, onGap }: Setting): NonNullable<ReadOptions["onField"]> => {
   const byResource = new Map<string, ReadonlyArray<UnfaithfulField>>()
   const inexactOf = (resource: string): ReadonlyArray<UnfaithfulField> =>
     unfaithfulOf(resource, hasMinReady).filter((field) => !isExact(resource, field))

@@ -95,3 +95,11 @@ it.each(sampleOf(small, 4))("the searches agree in the scope $name", async (scop
     )
   ).not.toEqual([])
 })
+
+it("judges the commits once a helper has read the previous version", () => {
+  const staysActive = (pod, context) => context.previous === undefined || isActive(pod)
+  const check = (pod, context) => staysActive(pod, context)
+  const property = always({ id: "mine.stays", says: "no pod is deleted", each: "pods", check })
+  const scope = small.find(({ name }) => name === "deployment-drain")
+  expect(runBlocking(searchDerived(scope, property, undefined, {})).violation).toBeDefined()
+})
