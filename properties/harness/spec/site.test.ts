@@ -33,7 +33,7 @@ describe("the site", () => {
   it("has no broken link, and no anchor twice", () => {
     const manual = globSync(["docs/**/*.md", "README.md", "CHANGELOG.md"], { cwd: packageFile(".") })
     const ofComponents = spec.components.length + kubeletTopics.length + Object.keys(spec.suites).length
-    expect(pages).toHaveLength(ofComponents + 7 + manual.length)
+    expect(pages).toHaveLength(ofComponents + 8 + manual.length)
     expect(pages.flatMap(([path, text]) => [...new Set(all(text, / (?:href|src)="(?!data:|https?:)([^"]*)"/g))]
       .filter((url) => !resolves(path, url)).map((url) => `${path}: ${url}`))).toEqual([])
     const index = JSON.parse(files.get("assets/search-index.js").replace(/^.*? = /, ""))
