@@ -3,7 +3,8 @@
  *
  * Containers live in the machine's memory, not in this process. They survive a crash of the runtime, whose next
  * incarnation finds them through its records on disk. After a reboot the records remain and the containers are dead.
- * Deviates: The runtime and its shims are one model. Exec, logs, statistics and user namespaces are not modelled.
+ * Deviates: The runtime and its shims are one model. Exec, logs, statistics and user namespaces are not modelled. No
+ * property sees this, because no event and no object shows them.
  */
 import { Effect } from "effect"
 import { Journal } from "#impl/journal.ts"

@@ -54,7 +54,7 @@ const byCreation = (a: Pod, b: Pod): number =>
 
 /**
  * Deviates: After a restart the kubelet admits running pods first. Kubernetes admits by age alone and may reject a
- * running pod.
+ * running pod. (row admission-after-restart)
  */
 const inAdmissionOrder = (pods: Informer<Pod>, workers: PodWorkers): ReadonlyArray<Pod> => {
   const isAlive = (pod: Pod): number => Number(workers.pods.isAlive(pod.metadata.uid))
@@ -130,7 +130,7 @@ interface Config {
 /**
  * Registers the node's CSI drivers and their attach limit in a CSINode, retrying until that exists.
  * Source: pkg/volume/csi/nodeinfomanager/nodeinfomanager.go, v1.36.
- * Deviates: The CSINode has no owner reference to its Node, and outlives it.
+ * Deviates: The CSINode has no owner reference to its Node, and outlives it. (row objects-of-node-without-owner)
  */
 const register = (client: Client["Service"], name: string, count: number, config: Config): Effect.Effect<void> =>
   Effect.matchEffect(client.create("csinodes", {

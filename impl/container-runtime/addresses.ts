@@ -2,7 +2,7 @@
  * container-runtime/addresses: allocates the IP of a new sandbox from the Node's podCIDR.
  * Source: whereabouts pkg/allocate/allocate.go IterateForAssignment.
  * Deviates: A sandbox gets the lowest free address. The host-local plugin continues after the address that it last
- * reserved, so it reuses an address much later.
+ * reserved, so it reuses an address much later. (row pod-addresses)
  */
 import { parseRange, type Range, showAddress, sizeOf } from "#model/objects/ip.ts"
 

@@ -2,7 +2,7 @@
  * Handles container exits: spontaneous, by SIGTERM or SIGKILL, or discovered after a reboot. Each expected exit and
  * each grace period has a timer. The timers belong to this incarnation of the runtime, and the next one sets its own.
  * Deviates: A container's exit is reported before its record is durable. containerd writes the status first
- * (`UpdateSync` in internal/cri/store/container/status.go) and retries until it can.
+ * (`UpdateSync` in internal/cri/store/container/status.go) and retries until it can. (row runtime-failures)
  */
 import type { Process, Timer } from "#impl/ports.ts"
 import type { NodeNetwork } from "#impl/ports/node-network.ts"

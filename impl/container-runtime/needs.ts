@@ -1,6 +1,6 @@
 /**
  * Keeps track of whether a running program has the Services and peers that it needs.
- * Deviates: A program notices no change in its needs while the container runtime is down.
+ * Deviates: A program notices no change in its needs while the container runtime is down. (row runtime-failures)
  */
 import type { Containers, Running } from "#impl/container-runtime/containers.ts"
 import type { Exits } from "#impl/container-runtime/exits.ts"

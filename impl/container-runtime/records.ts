@@ -1,7 +1,8 @@
 /**
  * The runtime's state on disk: one record per change of a sandbox, container or image, replayed at startup. A torn
  * record at the end is ignored, as if the change had never happened.
- * Deviates: The runtime's state is an append-only file; containerd uses a bolt database, which reuses pages.
+ * Deviates: The runtime's state is an append-only file; containerd uses a bolt database, which reuses pages. No
+ * property sees this, because only the runtime reads the file.
  */
 import { Effect } from "effect"
 import { Disk, type DiskFailed } from "#impl/ports.ts"

@@ -3,11 +3,13 @@
  * are ordered so that a crash between them leaves a history that the charts allow: a creation is journalled as it is
  * appended, and a start or a removal after it is durable.
  * Deviates: When the disk does not confirm a write, the caller gets an error but the sandbox or container remains;
- * containerd rolls it back.
+ * containerd rolls it back. (row runtime-failures)
  * Deviates: A container whose start fails stays created; containerd records an exit with code 128 and reason
  * StartError. Removing a running container is refused; containerd kills it first. A pull outlives its caller.
+ * (row runtime-failures)
  * Deviates: Removing a sandbox is refused while a container is being created in it; containerd lets both succeed.
- * Deviates: A start is atomic, so none takes effect after its call has timed out.
+ * (row runtime-failures)
+ * Deviates: A start is atomic, so none takes effect after its call has timed out. (row runtime-failures)
  * Source: containerd v2 internal/cri/server (sandbox_run.go, container_create.go, container_start.go).
  */
 import { Effect } from "effect"
@@ -229,7 +231,7 @@ const updateContainer = (context: Context, call: Extract<Call, { verb: "updateCo
 
 /**
  * Runs a command in a container. Fails unless the container is running.
- * Deviates: A command that is executed in a container outlives that container.
+ * Deviates: A command that is executed in a container outlives that container. (row hook-outlives-container)
  */
 const execSync = (context: Context, { command, id, isHook, timeout_ms }: Extract<Call, { verb: "execSync" }>) =>
   Effect.gen(function*() {

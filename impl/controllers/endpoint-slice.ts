@@ -15,10 +15,10 @@ import {
 import type * as kit from "#impl/controller.ts"
 import { omissionOf } from "#impl/controller/shared-parts.ts"
 import { NotYet, type Sync } from "#impl/controller/sync.ts"
-import { groupsOf } from "#impl/controllers/endpoint-slice/endpoints.ts"
+import { groupsOf, hasChanged } from "#impl/controllers/endpoint-slice/endpoints.ts"
 import { type Awaited, OwnWrites, serviceOf } from "#impl/controllers/endpoint-slice/own-writes.ts"
 import { type Changes, controllerName, managedBy, pack } from "#impl/controllers/endpoint-slice/packing.ts"
-import { TriggerTimes } from "#impl/controllers/endpoint-slice/trigger-time.ts"
+import { triggerTimeAnnotation, TriggerTimes } from "#impl/controllers/endpoint-slice/trigger-time.ts"
 import { type Index, Informers } from "#impl/informer.ts"
 import { limitOf } from "#impl/limits.ts"
 import { Process } from "#impl/ports.ts"
@@ -26,9 +26,7 @@ import type { Controller } from "#impl/ports/controllers.ts"
 import { keyOf } from "#model/kinds.ts"
 import * as limits from "#model/limits/controllers/endpoint-slice.ts"
 import type { EndpointSlice, GivenEndpointSlice } from "#model/objects/endpoint-slice.ts"
-import { equal } from "#model/objects/equality.ts"
 import type { Pod } from "#model/objects/pod.ts"
-import { isReady } from "#model/objects/pod/phase.ts"
 import type { Service } from "#model/objects/service.ts"
 
 type View = Informers["Service"]
@@ -57,15 +55,6 @@ const create = (
   sync: Sync<"services">, client: Services["client"], slice: GivenEndpointSlice
 ): Effect.Effect<EndpointSlice, ApiError> =>
   sync.write({ verb: "create", resource: "endpointslices" }, client.create("endpointslices", slice))
-
-/**
- * Every update of a terminating pod affects its endpoint. After a new list, `before` can be a namesake of the pod.
- * Deviates: Kubernetes does not compare the UIDs, and notices a namesake only by one of the other differences.
- * (row endpoint-of-namesake)
- */
-export const hasChanged = (before: Pod, pod: Pod): boolean => pod.metadata.deletionTimestamp !== undefined
-  || before.metadata.uid !== pod.metadata.uid
-  || isReady(before) !== isReady(pod) || !equal(before.status.podIPs ?? [], pod.status.podIPs ?? [])
 
 export const ownParts: Omit<Parts, keyof kit.Parts> = {
   isBehind: (own, slices, service, revision) =>
@@ -187,7 +176,6 @@ class Reconciler {
   }
 }
 
-const triggerTimeAnnotation = "endpoints.kubernetes.io/last-change-trigger-time"
 const withTriggerTime = (slice: GivenEndpointSlice, triggerTime: string | undefined): GivenEndpointSlice => {
   const { [triggerTimeAnnotation]: _, ...others } = slice.metadata?.annotations ?? {}
   const annotations = triggerTime === undefined ? others : { ...others, [triggerTimeAnnotation]: triggerTime }

@@ -80,13 +80,14 @@ export const surplusOf = (terminated: ReadonlyMap<string, Pod>, threshold: numbe
 
 /** Sets the phase to Failed. Only a pod whose node is gone also gets the DisruptionTarget condition. */
 const failedPatch = (pod: Pod, reason: Reason, now_ms: number): object => {
-  const condition: PodCondition = { type: "DisruptionTarget", status: "True", reason: "DeletionByPodGC",
+  const observed = pod.metadata.generation === undefined ? {} : { observedGeneration: pod.metadata.generation }
+  const condition: PodCondition = { type: "DisruptionTarget", status: "True", reason: "DeletionByPodGC", ...observed,
     message: "PodGC: node no longer exists", lastTransitionTime: timeOf(now_ms) }
   const others = (pod.status.conditions ?? []).filter(({ type }) => type !== condition.type)
   return {
     // A merge patch replaces the whole list, so the precondition protects other clients' conditions.
     metadata: { uid: pod.metadata.uid, resourceVersion: pod.metadata.resourceVersion },
-    status: { phase: "Failed", ...(reason === "orphaned" ? { conditions: [...others, condition] } : {}) }
+    status: { phase: "Failed", ...observed, ...(reason === "orphaned" ? { conditions: [...others, condition] } : {}) }
   }
 }
 

@@ -2,7 +2,8 @@
  * Computes what to start so that a pod matches its spec (computePodActions). Pure. Init containers and sidecars are
  * handled in init-containers.ts.
  * Deviates: A container that has ended for good stays terminated when its pod gets a new sandbox. Kubernetes runs it
- * again if it has a policy of its own (the known defect finished-container-rerun).
+ * again if it has a policy of its own (the known defect finished-container-rerun). No verdict rests on this, because
+ * that defect has a recording.
  */
 import { type Initialisation, initialisationOf, isCutOff } from "#impl/kubelet/init-containers.ts"
 import { restartsForResize } from "#impl/kubelet/resize.ts"

@@ -1,6 +1,6 @@
 /**
  * Kubelet admission: checks a bound pod against the node's capacity, conditions and labels. Pure.
- * Deviates: Kubelet admission does not check AppArmor.
+ * Deviates: Kubelet admission does not check AppArmor. (row security-of-nodes-and-images)
  * Source: pkg/kubelet/lifecycle/predicate.go; pkg/kubelet/sysctl/allowlist.go, v1.36.
  */
 import { haveConflict, hostPortsOf } from "#impl/controller/host-ports.ts"

@@ -4,7 +4,9 @@
  * Source: pkg/kubelet/preemption/preemption.go HandleAdmissionFailure, lifecycle/predicate.go generalFilter, v1.36.
  * Deviates: A critical pod is admitted only after the pods that are preempted for it have stopped, and admitted pods
  * get their updates meanwhile. Kubernetes handles no update, and admits the pod after a timeout.
+ * (row preemption-by-kubelet)
  * Deviates: A rejected pod keeps its reason. Kubernetes changes it to DeadlineExceeded at the activeDeadlineSeconds.
+ * (row deadline-of-rejected-pod)
  */
 import { Effect } from "effect"
 import { missingFor, type NodeInfo, type Rejection, unrecoverable } from "#impl/kubelet/admission.ts"

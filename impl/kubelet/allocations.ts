@@ -4,6 +4,7 @@
  * Source: pkg/kubelet/allocation/allocation_manager.go, v1.36; canResizePod there, v1.34.
  * Deviates: The kubelet keeps no checkpoint of its allocations. After a restart it takes them from the running
  * containers and the pod's status, and a container that has never been created gets the resources of the spec.
+ * (row admission-after-restart)
  */
 import { type NodeInfo, rejectionPrefix } from "#impl/kubelet/admission.ts"
 import type { NodePods } from "#impl/kubelet/node-pods.ts"

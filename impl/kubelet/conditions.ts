@@ -47,8 +47,15 @@ const byKubelet = "TerminationByKubelet"
 export const isOwned = ({ reason, type }: PodCondition): boolean => ownedConditions.has(type) || reason === byKubelet
 export const withDisruption = (
   { conditions = [], observedGeneration }: PodStatus, message: string, wall_ms: number
-): ReadonlyArray<PodCondition> => [...conditions.filter(({ type }) => type !== "DisruptionTarget"),
-  condition(conditions, "DisruptionTarget", { isTrue: true, reason: byKubelet, message }, wall_ms, observedGeneration)]
+): ReadonlyArray<PodCondition> => [
+  condition(conditions, "DisruptionTarget", { isTrue: true, reason: byKubelet, message }, wall_ms, observedGeneration),
+  ...conditions.filter(({ type }) => type !== "DisruptionTarget")
+]
+
+export const withReadySandbox = (
+  { conditions = [], observedGeneration }: PodStatus, wall_ms: number
+): ReadonlyArray<PodCondition> => conditions.map((one) => one.type === "PodReadyToStartContainers"
+  ? condition(conditions, one.type, satisfied, wall_ms, observedGeneration) : one)
 
 export interface PodState {
   readonly phase: PodPhase

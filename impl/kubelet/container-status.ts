@@ -18,6 +18,8 @@ export interface StatusInput {
   readonly isTerminated: boolean
   /** The worker is stopping the pod, so exited containers are not restarted. */
   readonly isTerminating: boolean
+  /** The kubelet has failed the pod at its deadline, or evicts it. */
+  readonly failure?: "deadline" | "eviction" | undefined
   readonly restarts: ShouldRestart
   /** All containers restart, so one that the runtime no longer has was removed for that. */
   readonly restartsAll: boolean
@@ -61,8 +63,10 @@ const terminatedOf = (pod: Pod, run: Run): ContainerState => ({
     finishedAt: timeOf(run.finished_wall!)
   })
 })
-const unknownTermination: ContainerState = { terminated:
-  { exitCode: lostExitCode, reason: "ContainerStatusUnknown", startedAt: noTimestamp, finishedAt: noTimestamp } }
+const unknownTermination: ContainerState = { terminated: {
+  exitCode: lostExitCode, reason: "ContainerStatusUnknown", startedAt: noTimestamp, finishedAt: noTimestamp,
+  message: "The container could not be located when the pod was terminated"
+} }
 
 /** The termination before this instance according to the pod's status, since the runtime may have removed it. */
 const lastReported = (pod: Pod, { id, name }: Run): ContainerState => {
@@ -94,7 +98,7 @@ const noResources = {}
 /**
  * A container that the runtime has created reports its image's ID and its resources: those that it runs with, or
  * else those that are allocated to it.
- * Deviates: Images have no digest, so the ID of an image is its name.
+ * Deviates: Images have no digest, so the ID of an image is its name. (row image-ids)
  */
 export const containerStatus = (input: StatusInput, container: Container): ContainerStatus => {
   const { volumeMounts } = container
@@ -139,7 +143,8 @@ const statusOfRuns = (input: StatusInput, { image, name }: Container): Container
     }
     const isOver = isTerminating || isTerminated || !restartsAfter(restarts, pod, name, latest.exitCode!)
     if (isOver || !waiting.has(name)) {
-      return { ...common, ...last, state: ended, restartCount: latest.attempt, containerID: latest.id }
+      return { ...common, ...last, state: ended, restartCount: latest.attempt, containerID: latest.id,
+        image: latest.image }
     }
     return { ...common, state: { waiting: reason }, lastState: ended, restartCount: latest.attempt,
       containerID: latest.id }

@@ -4,6 +4,7 @@
  * Source: prepareResources in pkg/kubelet/cm/dra/manager.go, v1.36.
  * Deviates: The kubelet repeats a failed preparation of devices after 10 s. Kubernetes waits for the pod's next sync,
  * which comes within 90 s. Every driver is installed, and needs no time to prepare or release a device.
+ * (row device-drivers)
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"

@@ -3,7 +3,7 @@
  *
  * Source: dynamic-resource-allocation/resourceslice/resourceslicecontroller.go, v1.36.
  * Deviates: The drivers of devices run inside the simulated kubelet. A ResourceSlice has no owner reference to its
- * Node, and stays while the kubelet restarts.
+ * Node, and stays while the kubelet restarts. (row objects-of-node-without-owner)
  */
 import { Effect, Struct } from "effect"
 import type { Client } from "#impl/client.ts"

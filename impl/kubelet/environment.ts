@@ -3,7 +3,7 @@
  * Source: makeEnvironmentVariables in pkg/kubelet/kubelet_pods.go; util/manager/watch_based_manager.go, v1.36.
  * Deviates: The kubelet fetches the ConfigMaps and Secrets of a container's environment instead of watching them.
  * Without a response it uses the version that it last fetched for the pod, as it would use the cache of a watch.
- * Programs do not read these objects.
+ * Programs do not read these objects. (row requests-of-kubelet)
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"

@@ -4,6 +4,7 @@
  * Source: pkg/kubelet/images/image_manager.go, kuberuntime/kuberuntime_{container,manager}.go, prober/prober.go, v1.36.
  * Deviates: The kubelet writes no Events about its Node, volumes, sandboxes, admission or evictions. BackOff is written
  * once for each restart delay, and not in every sync. The time of a pull includes its wait in the queue.
+ * (row events-of-kubelet)
  */
 import { type EventRecorder, referenceTo } from "#impl/client/events.ts"
 import type { Occurrence } from "#impl/client/events/correlator.ts"

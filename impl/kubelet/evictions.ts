@@ -5,7 +5,8 @@
  * Deviates: The kubelet does not measure the system's own resource use, which is injected as pressure. Eviction does
  * not shorten the grace period of a pod that is already stopping. Local storage limits apply only to volume
  * directories, not to container layers and logs. Eviction messages omit the threshold and the usage.
- * Deviates: No pod is evicted for exceeding its ephemeral-storage limit.
+ * (row measured-usage)
+ * Deviates: No pod is evicted for exceeding its ephemeral-storage limit. (row measured-usage)
  */
 import { Effect } from "effect"
 import type { Journal, StateOf } from "#impl/journal.ts"

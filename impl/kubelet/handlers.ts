@@ -1,7 +1,9 @@
 /**
  * The handlers of probes and lifecycle hooks: a request from the node to the pod's IP, or a command in the container.
- * Deviates: A gRPC probe is an HTTP request. The scheme and headers of a probe have no effect on the response.
- * Deviates: A host port counts for scheduling, but carries traffic only for a pod with hostNetwork.
+ * Deviates: A gRPC probe is an HTTP request. The scheme and headers of a probe have no effect on the response. No
+ * property sees this, because no simulated program depends on the protocol, the scheme or the headers.
+ * Deviates: A host port counts for scheduling, but carries traffic only for a pod with hostNetwork. No property sees
+ * this, because no simulated client calls a host port.
  * Source: pkg/kubelet/prober/prober.go runProbe, pkg/probe, v1.36.
  */
 import { Effect } from "effect"

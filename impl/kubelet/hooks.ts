@@ -1,13 +1,13 @@
 /**
  * The postStart and preStop lifecycle hooks: a sleep, an HTTP request or a command.
- * Deviates: The kubelet waits for an exec hook even if its container has exited.
+ * Deviates: The kubelet waits for an exec hook even if its container has exited. (row hook-outlives-container)
  * Source: startContainer and executePreStopHook in pkg/kubelet/kuberuntime/kuberuntime_container.go,
  * lifecycle/handlers.go, v1.36.
  */
 import { Effect } from "effect"
 import type { Handlers } from "#impl/kubelet/handlers.ts"
 import type { RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
-import type { Worker } from "#impl/kubelet/worker.ts"
+import { cancelIfShortened, type Worker } from "#impl/kubelet/worker.ts"
 import type { Process } from "#impl/ports.ts"
 import type { ContainerState as Run } from "#impl/ports/runtime.ts"
 import type { Container } from "#model/objects/pod.ts"
@@ -50,8 +50,7 @@ export class Hooks {
     const process = this.#process
     return Effect.suspend(() => {
       const result = process.cell<boolean, RuntimeFailed>()
-      // The termination of a pod waits for its postStart hook (kubernetes#113606).
-      if (hookName === "preStop") worker.cancels.push(() => result.fail(cancelled))
+      cancelIfShortened(worker, () => result.fail(cancelled))
       const { sleep } = hook
       process.after(Math.min(limit_s, sleep?.seconds ?? limit_s) * 1000, () =>
         result.succeed(sleep !== undefined))

@@ -2,10 +2,10 @@
  * Image garbage collection: under disk pressure, removes unused images before any pod is evicted. Recently detected
  * images are kept, since a container may be about to use them. Spec: model/container-runtime.ts.
  * Deviates: Disk usage is not measured, so image garbage collection has no 85% threshold; it runs when disk pressure is
- * signalled.
+ * signalled. (row measured-usage)
  * Source: pkg/kubelet/images/image_gc_manager.go detectImages, DeleteUnusedImages, GetImageList, v1.36.
  * Deviates: Unused images are removed in the order of their detection, and a failed removal ends the pass; Kubernetes
- * removes the least recently used first and continues after a failure.
+ * removes the least recently used first and continues after a failure. (row measured-usage)
  */
 import { Effect } from "effect"
 import type { RuntimeClient } from "#impl/kubelet/runtime-client.ts"
@@ -36,7 +36,7 @@ export class ImageCollector {
 
   /**
    * The images for the Node's status, largest first.
-   * Deviates: A Node's status lists all of its images, not only the largest 50.
+   * Deviates: A Node's status lists all of its images, not only the largest 50. (row measured-usage)
    */
   get listed(): NodeImages {
     return this.#listed

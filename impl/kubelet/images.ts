@@ -19,6 +19,13 @@ export interface NoImage {
   readonly delay_ms?: number
 }
 
+/** The text of the runtime's error is containerd's. Source: image_manager.go, v1.36. */
+export const messageOf = (image: string, { reason }: NoImage): string => {
+  if (reason === "ErrImageNeverPull") return `Container image "${image}" is not present with pull policy of Never`
+  const error = `rpc error: code = Unknown desc = failed to pull and unpack image "${image}"`
+  return reason === "ErrImagePull" ? error : `Back-off pulling image "${image}": ErrImagePull: ${error}`
+}
+
 interface Pull {
   readonly image: string
   readonly outcome: Cell<boolean>

@@ -5,6 +5,7 @@
  * over.
  * Deviates: An exited regular container restarts regardless of the sidecars. In Kubernetes, if no regular container is
  * running and the last init container is a sidecar, the restart waits until that sidecar has started again.
+ * (row restart-beside-sidecar)
  */
 import type { PodView } from "#impl/kubelet/runtime-client.ts"
 import {
@@ -36,7 +37,8 @@ const progressOf = (pod: Pod, init: Container, run: ContainerState, restarts: Sh
 
 /**
  * Deviates: A pod with `restartPolicy: Never` fails if its node reboots before its regular containers start. Kubernetes
- * kills it repeatedly, and it stays Pending.
+ * kills it repeatedly, and it stays Pending. No verdict rests on this, because the recording pending-after-reboot has
+ * it.
  */
 export const isCutOff = (pod: Pod, { containers }: PodView, sandbox: SandboxStatus | undefined): boolean =>
   sandbox === undefined && containers.size > 0 && pod.spec.restartPolicy === "Never"

@@ -6,7 +6,7 @@
  * synced, pkg/kubelet/volumemanager, v1.36.
  * Deviates: The kubelet fetches the ConfigMaps and Secrets of volumes instead of watching them
  * (`configMapAndSecretChangeDetectionStrategy: Get`). Service account tokens are not written. An inline volume of a
- * driver is empty.
+ * driver is empty. (row requests-of-kubelet)
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"

@@ -3,10 +3,11 @@
  * minutes) and the heartbeat. Spec: model/kubelet.ts.
  * Deviates: A failed Node status update waits for the next check; Kubernetes tries five times at once. Removed os and
  * arch labels return only when the kubelet restarts. Allocatable resources equal the capacity.
+ * (row node-status-retries)
  * Source: pkg/kubelet/kubelet_node_status.go, component-helpers/apimachinery/lease, v1.36.
  * Deviates: After any failed Lease renewal the kubelet backs off and reads the Lease again; Kubernetes retries an
  * update at once, and reads again only after a conflict or five failures. A Lease that lost its owner does not get it
- * back. Without a Node, the Lease's creation is retried with a backoff instead of every 10 s.
+ * back. Without a Node, the Lease's creation is retried with a backoff instead of every 10 s. (row node-status-retries)
  */
 import { Effect, Semaphore } from "effect"
 import { nextBackoff_ms } from "#impl/backoff.ts"
@@ -77,6 +78,7 @@ const offeredBy = ({ machine, release }: NodeAgentDependencies): Offered => {
  * The changes that make the Node's allocatable extended resources those of its capacity, to which a user may add some.
  * Source: MachineInfo in pkg/kubelet/nodestatus/setters.go, v1.36.
  * Deviates: A kubelet on a new disk keeps them. Kubernetes sets them to 0 (reconcileExtendedResource).
+ * (row node-status-retries)
  */
 const extendedChanges = ({ status }: InitialNode): Readonly<Record<string, string | null>> => {
   const { allocatable = {}, capacity = {} } = status

@@ -1,6 +1,7 @@
 /**
  * Computes a pod's API status from its state in the runtime (generateAPIPodStatus, getPhase). Pure.
- * Deviates: A pod's status lacks `resources` and `allocatedResources` of the whole pod.
+ * Deviates: A pod's status lacks `resources` and `allocatedResources` of the whole pod. No verdict rests on this,
+ * because a claim that reads these fields is inconclusive.
  */
 import { conditionsOf, isComplete, isOwned, isSidecarOf } from "#impl/kubelet/conditions.ts"
 import {
@@ -40,6 +41,13 @@ const regularPhase = (input: StatusInput, statuses: ReadonlyArray<ContainerStatu
   return succeeded === stopped ? "Succeeded" : "Failed"
 }
 
+const hasFailedInit = (input: StatusInput, inits: ReadonlyArray<ContainerStatus>): boolean =>
+  inits.some((status) => {
+    const end = status.state.running === undefined ? status.state.terminated ?? status.lastState.terminated : undefined
+    return !isSidecarOf(input.pod, status) && end !== undefined && end.exitCode !== 0
+      && !willRestart(input, status.name, end)
+  })
+
 /**
  * Adjusts the regular containers' phase for init containers. A pod is Pending until they have completed, again in each
  * new sandbox, and stays Running while a sidecar runs.
@@ -49,18 +57,18 @@ const phaseOf = (
 ): PodPhase => {
   const phase = regularPhase(input, containers)
   if (input.isTerminated) return phase
+  if (hasFailedInit(input, inits)) return "Failed"
   const { pod, view } = input
   const isInitialised = hasBegun(pod, view)
   let isPending = false
   let isSidecarRunning = false
   for (const status of inits) {
-    const { lastState, name, started, state } = status
+    const { lastState, started, state } = status
     const end = state.terminated ?? lastState.terminated
     if (isSidecarOf(pod, status)) {
       if (state.running !== undefined) isSidecarRunning = true
       if (state.running === undefined ? end === undefined : !isInitialised && started !== true) isPending = true
     } else if (state.running !== undefined || end === undefined) isPending = true
-    else if (end.exitCode !== 0 && !willRestart(input, name, end)) return "Failed"
   }
   return isPending ? "Pending" : isSidecarRunning && isTerminal(phase) ? "Running" : phase
 }
@@ -72,17 +80,17 @@ const noConditions: ReadonlyArray<PodCondition> = []
 const byName = (statuses: ReadonlyArray<ContainerStatus>): ReadonlyArray<ContainerStatus> =>
   statuses.length === 1 ? statuses : statuses.toSorted((a, b) => a.name < b.name ? -1 : 1)
 
-/** The statuses of all regular containers and all init containers. */
-const statusesOf = (input: StatusInput): Readonly<Record<"containers" | "inits", ReadonlyArray<ContainerStatus>>> => {
-  const { isTerminated, pod } = input
-  const containers = pod.spec.containers.map((one) => containerStatus(input, one))
-  const inits = pod.spec.initContainers?.map((one) => initStatus(input, one)) ?? none
+type Statuses = Readonly<Record<"containers" | "inits", ReadonlyArray<ContainerStatus>>>
+
+/** The statuses in a terminated pod. The first init container counts as terminated even if it never ran. */
+const terminatedStatuses = (pod: Pod, { containers, inits }: Statuses): Statuses => {
   const isInitialised = inits.every((one) => isComplete(pod, one) || isSidecarOf(pod, one) && one.state.terminated)
-  if (!isTerminated) return { containers, inits }
-  // The first init container counts as terminated even if it never ran (initializedContainers in status_manager.go).
   return { containers: isInitialised ? containers.map(asTerminated) : containers,
     inits: inits.map((one, index) => index === 0 ? asTerminated(one) : one) }
 }
+
+const hasNeverRun = ({ lastState, state }: ContainerStatus): boolean =>
+  state.waiting !== undefined && lastState.terminated === undefined
 
 /**
  * `holdsTerminal`: withhold a terminal phase because containers might still run. `before`: the status last generated
@@ -91,15 +99,22 @@ const statusesOf = (input: StatusInput): Readonly<Record<"containers" | "inits",
  */
 export const statusFor = (input: StatusInput, before: PodStatus, holdsTerminal: boolean): PodStatus => {
   const { hostIP, pod, view, wall_ms } = input
-  const { containers, inits } = statusesOf(input)
-  const computed = phaseOf(input, containers, inits)
+  const found: Statuses = { containers: pod.spec.containers.map((one) => containerStatus(input, one)),
+    inits: pod.spec.initContainers?.map((one) => initStatus(input, one)) ?? none }
+  const { containers, inits } = input.isTerminated ? terminatedStatuses(pod, found) : found
+  const computed = input.failure === "deadline" ? "Failed" : phaseOf(input, containers, inits)
   const apiPhase = pod.status.phase
   const phase = isTerminal(apiPhase) ? apiPhase : holdsTerminal && isTerminal(computed) ? before.phase : computed
   const sandbox = newestSandbox(view)
   const hasSandbox = sandbox?.state === "ready"
   const isResetting = input.restartsAll && runsToReset(pod, view).length > 0
-  const conditions =
-    conditionsOf(pod, { phase, containers, inits, hasSandbox, isResetting }, before.conditions ?? noConditions, wall_ms)
+  // The conditions are computed before TerminatePod fails a pod in which a container has never run.
+  const isStillPending = input.isTerminated && input.failure === undefined && found.containers.some(hasNeverRun)
+    && !hasFailedInit(input, found.inits)
+  // They also follow a terminal phase that is still withheld (mergePodStatus).
+  const shown = isTerminal(apiPhase) ? apiPhase : isStillPending ? "Pending" : computed
+  const state = { ...found, phase: shown, hasSandbox, isResetting }
+  const conditions = conditionsOf(pod, state, before.conditions ?? noConditions, wall_ms)
   return withoutUndefined({
     phase,
     observedGeneration: pod.metadata.generation,

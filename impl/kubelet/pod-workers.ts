@@ -19,7 +19,6 @@ import { timeOf } from "#model/objects/time.ts"
 import { relistWait_ms } from "#model/limits/kubelet.ts"
 
 export interface Dependencies extends LoopDependencies {
-  readonly release: string | undefined
   readonly node: () => NodeInfo
   readonly waitingStaticPods: () => ReadonlyArray<Pod>
   /** Refreshes the Node from the API server. */
@@ -171,12 +170,13 @@ export class PodWorkers {
     if (isOver || pod.metadata.deletionTimestamp !== undefined) this.#admitter.forget(worker.uid)
     // Another client may have ended the pod while no kubelet ran. Its status then lacks the end of its containers.
     const mustEnd = isOver && (this.pods.isAlive(worker.uid) || showsReadySandbox(pod))
-    if (pod.metadata.deletionTimestamp !== undefined || mustEnd) {
-      this.#loop.adopt(worker)
-      requestTermination(worker, isOver ? "finished" : "deleted")
-    } else if (isOver) {
+    if (isOver && !mustEnd) {
+      // Its worker begins as terminated, so it never counts against the node, even if it is being deleted (UpdatePod).
       this.#loop.foundFinished(worker)
       return this.#terminated(worker)
+    } else if (isOver || pod.metadata.deletionTimestamp !== undefined) {
+      this.#loop.adopt(worker)
+      requestTermination(worker, isOver ? "finished" : "deleted")
     } else {
       const rejection = this.#admitter.decide(pod, allocated)
       if (rejection === "later") return void this.#workers.delete(worker.uid)
@@ -214,7 +214,7 @@ export class PodWorkers {
   /**
    * Stops a running pod that a restarted kubelet rejects, like an orphan (HandlePodCleanups).
    * Deviates: A running pod that a restarted kubelet rejects is reported as Failed only after its containers have
-   * stopped. Kubernetes reports it at once.
+   * stopped. Kubernetes reports it at once. (row admission-after-restart)
    */
   #stopRejected(worker: Worker, rejection: Rejection): void {
     worker.rejection = rejection
@@ -223,7 +223,10 @@ export class PodWorkers {
     this.#loop.wake(worker)
   }
 
-  /** Called once no container of the pod runs. From here on, its final status may be posted. */
+  /**
+   * Called once no container of the pod runs. From here on, its final status may be posted.
+   * Deviates: The final status follows at once. Kubernetes first lists the containers again. (row late-terminal-phase)
+   */
   #terminated(worker: Worker): void {
     const hadContainers = worker.state === "terminating"
     worker.state = "terminated"

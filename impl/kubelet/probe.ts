@@ -1,6 +1,7 @@
 /**
  * One probe of one container: its schedule, and how its outcomes determine its result. Spec: model/kubelet/probe.ts.
  * Deviates: The count of consecutive probe failures is reset when the container restarts; Kubernetes keeps counting.
+ * (row probe-counts)
  *
  * A probe records only the outcomes that can change its result. Otherwise most of a trace would be successful probes.
  */
@@ -29,7 +30,7 @@ export const thresholdsOf: Thresholds = ({ failureThreshold = 3, successThreshol
  * Override point: whether a container that is found running keeps `started` or `ready` from the pod's status.
  * `predatesKubelet`: it started well before the kubelet did.
  * Deviates: The kubelet takes over `started` and `ready` from the pod's status only for the same container ID.
- * Kubernetes also takes them over from another instance of the container.
+ * Kubernetes also takes them over from another instance of the container. (row probes-after-restart)
  */
 export type Stays = (kind: ProbeKind, run: Run, status: PodStatus, predatesKubelet: boolean) => boolean
 export const stays: Stays = (kind, { id }, { containerStatuses = [], initContainerStatuses = [] }, predatesKubelet) =>

@@ -3,7 +3,7 @@
  * without probes costs nothing, and a probe that is suspended has no timer.
  *
  * Deviates: An extra readiness probe runs when a container starts and when its startup probe passes. Kubernetes runs
- * one whenever it computes the status of a container that is not ready.
+ * one whenever it computes the status of a container that is not ready. (row probe-counts)
  * Source: pkg/kubelet/prober/prober_manager.go and worker.go, v1.36.
  */
 import { Effect } from "effect"
@@ -133,6 +133,8 @@ export class Prober {
    */
   #target(worker: Worker, { isOnHold, kind, run }: Probe): Run | undefined {
     if (run === undefined || isOnHold) return undefined
+    // The kubelet's own copy of the status is Failed from the start of an eviction, which ends every probe (doProbe).
+    if (worker.state !== "syncing" && worker.rejection !== undefined) return undefined
     if (worker.state !== "syncing" && !this.#on.parts.probesWhileTerminating(kind)) return undefined
     return kind === "startup" || this.probeResults(worker, run).started ? run : undefined
   }
@@ -142,7 +144,9 @@ export class Prober {
     probe.timer = this.#on.process.after(probe.next_ms(now_ms) - now_ms, () => {
       probe.timer = undefined
       const run = this.#target(worker, probe)
-      if (run !== undefined && this.#runs(run)) this.#execute(worker, probe, run)
+      if (run === undefined) return
+      // A probe goes by the pod's status, which has no exit while the worker is still stopping other containers.
+      if (this.#runs(run) || (worker.state === "terminating" && worker.isBusy)) this.#execute(worker, probe, run)
     })
   }
   #runs(run: Run): boolean {

@@ -3,7 +3,7 @@
  * used, so it pulls that image again.
  * Source: pkg/kubelet/images/pullmanager RecordPullIntent, MustAttemptImagePull, v1.36.
  * Deviates: A pull goes on if its intent cannot be written, and `imagePullPolicy: Never` accepts any present image.
- * A failed pull also verifies the image, where Kubernetes pulls it until one succeeds.
+ * A failed pull also verifies the image, where Kubernetes pulls it until one succeeds. (row runtime-failures)
  */
 import { Effect } from "effect"
 import type { Disk } from "#impl/ports.ts"

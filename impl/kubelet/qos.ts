@@ -1,6 +1,6 @@
 /**
  * Computes a container's memory limit and oom_score_adj.
- * Deviates: A sidecar's OOM score is not lowered to match the containers that depend on it.
+ * Deviates: A sidecar's OOM score is not lowered to match the containers that depend on it. (row sidecar-oom-score)
  * Source: pkg/kubelet/qos/policy.go GetContainerOOMScoreAdjust, v1.36.
  */
 import type { Container, Pod } from "#model/objects/pod.ts"

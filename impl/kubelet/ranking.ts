@@ -2,6 +2,7 @@
  * Ranks pods for node-pressure eviction. Pure.
  * Source: pkg/kubelet/eviction/helpers.go rankMemoryPressure, rankPIDPressure, rankDiskPressureFunc, v1.36.
  * Deviates: Eviction ranks a pod's disk usage by its volume directories alone, without container layers and logs.
+ * (row measured-usage)
  */
 import type { Pod } from "#model/objects/pod.ts"
 import { isCritical } from "#model/objects/pod/static.ts"

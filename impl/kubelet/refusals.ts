@@ -2,6 +2,7 @@
  * The containers that the kubelet refuses to create, whatever their image contains. Pure.
  * Source: pkg/kubelet/images/image_manager.go; verifyRunAsNonRoot in kuberuntime/security_context_others.go, v1.36.
  * Deviates: An image has no user, so `runAsNonRoot` without `runAsUser` always passes.
+ * (row security-of-nodes-and-images)
  */
 import { isValidImageName } from "#model/objects/image-name.ts"
 import type { Container, Pod } from "#model/objects/pod.ts"

@@ -1,6 +1,6 @@
 /** Computes a pod's status for its worker and passes it to the status manager. */
 import type { Rejection } from "#impl/kubelet/admission.ts"
-import { withDisruption } from "#impl/kubelet/conditions.ts"
+import { withDisruption, withReadySandbox } from "#impl/kubelet/conditions.ts"
 import type { StatusInput } from "#impl/kubelet/container-status.ts"
 import type { Parts } from "#impl/kubelet/parts.ts"
 import { withProbeResults } from "#impl/kubelet/phase.ts"
@@ -10,8 +10,8 @@ import type { RuntimeClient } from "#impl/kubelet/runtime-client.ts"
 import type { StatusManager } from "#impl/kubelet/status-manager.ts"
 import type { Worker } from "#impl/kubelet/worker.ts"
 import type { Process } from "#impl/ports.ts"
+import { isAtLeast } from "#model/kinds/releases.ts"
 import type { PodCondition, PodStatus } from "#model/objects/pod.ts"
-import { isTerminal } from "#model/objects/pod/phase.ts"
 import { resizeInProgress, resizePending } from "#model/objects/pod/resize.ts"
 
 interface Dependencies {
@@ -20,6 +20,7 @@ interface Dependencies {
   readonly parts: Parts
   readonly network: { readonly ip: string }
   readonly statuses: StatusManager
+  readonly release: string | undefined
 }
 
 const none: ReadonlyArray<PodCondition> = []
@@ -57,6 +58,14 @@ export class Reporter {
       withProbeResults(worker.pod!, before, (run) => this.#prober.probeResults(worker, run), wall_ms))
   }
 
+  /** Since 1.36, a new sandbox is reported before the first image is pulled (OnPodSandboxReady). */
+  sandboxCreated(worker: Worker): void {
+    const { process, release, statuses } = this.#on
+    const before = statuses.current(worker.uid)
+    if (before === undefined || !isAtLeast(release, "1.36")) return
+    statuses.set(worker, { ...before, conditions: withReadySandbox(before, Math.round(process.wall_ms())) })
+  }
+
   /** Reports a pod that had finished before this kubelet started. Only its address changes. */
   foundFinished(worker: Worker): void {
     const { spec, status } = worker.pod!
@@ -92,13 +101,11 @@ export class Reporter {
     // Container statuses come from the last generated status, even if the API lacks it (GetPodStatus of the status
     // manager). The phase and conditions come from the API object, since other clients write them too.
     const before = this.#on.statuses.current(worker.uid) ?? withoutAddress(pod.status)
-    const { conditions = none } = pod.status
-    // A pod that is past its deadline is Failed before its conditions are computed (generateAPIPodStatus).
-    const phase = isTerminated && worker.rejection?.reason === "DeadlineExceeded" && !isTerminal(pod.status.phase)
-      ? "Failed" : pod.status.phase
+    const { conditions = none, phase } = pod.status
     const view = this.#on.runtime.view(worker.uid)
     const input: StatusInput = {
       pod: { ...pod, status: { ...before, phase, conditions } },
+      failure: worker.rejection && (worker.rejection.reason === "DeadlineExceeded" ? "deadline" : "eviction"),
       view, waiting: worker.waiting, isTerminated, restartsAll: this.#on.parts.shouldRestartAll(pod, view, before),
       isTerminating: worker.state === "terminating", restarts: this.#on.parts.shouldRestart,
       probeResults: (run) => this.#prober.probeResults(worker, run),

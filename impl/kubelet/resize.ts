@@ -3,6 +3,7 @@
  * Source: computePodResizeAction, IsPodResizeInProgress and validateMemoryResizeAction in
  * pkg/kubelet/kuberuntime/kuberuntime_manager.go, v1.36.
  * Deviates: The kubelet compares only a container's memory limit with its usage, and not that of the whole pod.
+ * (row measured-usage)
  */
 import { memoryLimitOf } from "#impl/kubelet/qos.ts"
 import { runsOf } from "#impl/kubelet/runs.ts"

@@ -3,8 +3,9 @@
  *
  * The kubelet learns of a container's exit only in the next relist. It sees the effects of its own calls at once.
  * Source: pkg/kubelet/pleg/generic.go Relist, RequestRelist, v1.36.
- * Deviates: Before 1.36, Kubernetes sees the start of a container only in the next relist too.
+ * Deviates: Before 1.36, Kubernetes sees the start of a container only in the next relist too. (row kubelet-timing)
  * Deviates: The health of the pod lifecycle event generator comes from a status call, as in `updateRuntimeUp`.
+ * (row runtime-failures)
  */
 import { Effect } from "effect"
 import { untilNextPass_ms } from "#impl/passes.ts"

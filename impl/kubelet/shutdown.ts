@@ -2,7 +2,7 @@
  * Graceful node shutdown: stops the pods in order of priority while the machine delays its shutdown. Spec:
  * model/kubelet/shutdown.ts.
  * Source: pkg/kubelet/nodeshutdown/nodeshutdown_manager.go, v1.36.
- * Deviates: A graceful node shutdown cannot be cancelled.
+ * Deviates: A graceful node shutdown cannot be cancelled. No property sees this, because no fault cancels a shutdown.
  */
 import { Effect } from "effect"
 import type { Journal, StateOf } from "#impl/journal.ts"

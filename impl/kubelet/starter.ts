@@ -9,7 +9,7 @@ import { BackOff } from "#impl/keyed-backoff.ts"
 import { prepareDevices } from "#impl/kubelet/device-claims.ts"
 import { Environment } from "#impl/kubelet/environment.ts"
 import type { Hooks } from "#impl/kubelet/hooks.ts"
-import { Images, type NoImage } from "#impl/kubelet/images.ts"
+import { Images, messageOf, type NoImage } from "#impl/kubelet/images.ts"
 import type { Parts } from "#impl/kubelet/parts.ts"
 import type { PullIntents } from "#impl/kubelet/pull-intents.ts"
 import { allowanceOf } from "#impl/kubelet/qos.ts"
@@ -98,20 +98,24 @@ export class Starter {
     return this.#startOne(worker, sandbox, start)
   }
 
-  /** Mounts volumes, creates the sandbox if needed and starts the due containers in order. Termination aborts it. */
-  start(worker: Worker, pod: Pod, actions: Actions): Effect.Effect<void, RuntimeFailed> {
+  /**
+   * Mounts volumes, creates the sandbox if needed and starts the due containers in order. A termination ends only the
+   * wait for the volumes, because SyncPod gives the runtime a context without cancellation (kubernetes#113606).
+   */
+  start(worker: Worker, pod: Pod, actions: Actions, onSandbox: () => void): Effect.Effect<void, RuntimeFailed> {
     return Effect.gen({ self: this }, function*() {
       yield* this.#awaits("mount", this.#volumes.mount(pod, cancelOnTermination(worker)))
       yield* abortIfTerminating(worker)
       if (actions.sandbox === undefined) yield* this.#stopper.purgeInitContainers(pod)
-      if (actions.sandbox === undefined && hasDeviceClaims(pod)) yield* this.#prepare(worker, pod)
+      if (actions.sandbox === undefined && hasDeviceClaims(pod)) yield* this.#prepare(pod)
       const sandbox = actions.sandbox ?? (yield* this.#sandbox(pod, actions.attempt))
+      if (actions.sandbox === undefined) onSandbox()
       for (const start of actions.start) yield* this.#startOne(worker, sandbox.id, start)
     })
   }
-  #prepare(worker: Worker, pod: Pod): Effect.Effect<void, RuntimeFailed> {
+  #prepare(pod: Pod): Effect.Effect<void, RuntimeFailed> {
     return Effect.flatMap(this.#prepareDevices(pod), (problem) => {
-      if (problem === undefined) return abortIfTerminating(worker)
+      if (problem === undefined) return Effect.void
       const message = `Failed to prepare dynamic resources: ${problem}`
       this.#journal.events?.withoutDevices(pod, message)
       return Effect.fail({ message })
@@ -130,7 +134,6 @@ export class Starter {
     const { container } = start
     const { events } = this.#journal
     return Effect.gen({ self: this }, function*() {
-      yield* abortIfTerminating(worker)
       this.#decide(worker, start)
       const nameProblem = imageNameProblem(container)
       if (nameProblem !== undefined) return this.#refuse(worker, container, "InvalidImageName", nameProblem)
@@ -139,13 +142,11 @@ export class Starter {
         pullBegan_ms = this.#process.monotonic_ms()
         events.pulling(worker.pod!, container)
       })))
-      yield* abortIfTerminating(worker)
       if (missing !== undefined) return this.#withoutImage(worker, container, missing)
       events?.pulled(worker.pod!, container,
         pullBegan_ms === undefined ? undefined : this.#process.monotonic_ms() - pullBegan_ms)
       if (environmentReferences(container).length > 0) {
         const message = yield* this.#environment.problem(worker, container)
-        yield* abortIfTerminating(worker)
         if (message !== undefined) return this.#refuse(worker, container, "CreateContainerConfigError", message)
       }
       // The container's configuration needs the image's user from the runtime (generateContainerConfig).
@@ -166,7 +167,6 @@ export class Starter {
         ...allowanceOf(worker.pod!, container, this.#memory_bytes), ...(program === undefined ? {} : { program })
       })
       events?.record(worker.pod, container.name, "Normal", "Created", "Container created")
-      yield* abortIfTerminating(worker)
       const hasPostStart = container.lifecycle?.postStart !== undefined
       if (hasPostStart) worker.hooked = container.name
       const { id } = (created as ResponseOf<"container">).container
@@ -211,7 +211,7 @@ export class Starter {
   #withoutImage(worker: Worker, container: Container, missing: NoImage): void {
     const [{ image, name }, { delay_ms, reason }] = [container, missing]
     this.#journal.events?.noImage(worker.pod!, container, missing)
-    this.#defer(worker, name, { reason })
+    this.#defer(worker, name, { reason, message: messageOf(image, missing) })
     if (delay_ms !== undefined) this.#journal.pullFailed(worker, name, image, delay_ms)
   }
 

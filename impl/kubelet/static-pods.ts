@@ -2,11 +2,12 @@
  * Static pods: read from the machine's disk and run like other pods, with or without an API server. Each is represented
  * in the API by a mirror pod. A deleted mirror pod is re-created while the static pod keeps running. Spec:
  * model/kubelet/pod-worker.ts.
- * Deviates: The static pod manifests are one file instead of a directory.
+ * Deviates: The static pod manifests are one file instead of a directory. No property sees this, because only the
+ * kubelet reads the file.
  * Source: pkg/kubelet/config/file.go, pod/mirror_client.go, kubelet.go tryReconcileMirrorPods, pod_workers.go
  * allowStaticPodStart, v1.36.
  * Deviates: Static pod manifests are not validated, and are read when they change but not also every 20 s. A mirror pod
- * is created as soon as its manifest is known; Kubernetes creates it in the pod's sync.
+ * is created as soon as its manifest is known; Kubernetes creates it in the pod's sync. (row kubelet-timing)
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"

@@ -3,6 +3,8 @@
  * order is: containers stopped, terminal phase posted, object deleted. Spec: model/kubelet/pod-worker.ts.
  * Deviates: A status patch carries the resourceVersion that it was computed from, and only a conflict causes a GET;
  * Kubernetes reads the pod before every patch. A failed patch is retried after 10 s, or when the status changes.
+ * (row requests-of-kubelet)
+ * Deviates: A new order of the conditions alone causes no patch. (row order-of-conditions)
  * Source: pkg/kubelet/status/status_manager.go syncBatch, syncPod, canBeDeleted, v1.36.
  */
 import { Effect } from "effect"

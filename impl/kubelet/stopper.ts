@@ -1,10 +1,11 @@
 /**
  * Stops a pod's containers (SyncTerminatingPod) and removes what remains of it. Spec: model/kubelet/pod-worker.ts.
- * Deviates: A pod's termination, or a shorter grace period, cancels the stop calls in flight and starts them again,
- * preStop hooks included. In Kubernetes a stop call keeps the grace period that it began with (kubernetes#113606).
+ * Deviates: A shorter grace period cancels the stop calls of a terminating pod and starts them again, preStop hooks
+ * included. In Kubernetes a stop call keeps the grace period that it began with (kubernetes#113606).
+ * (row shortened-grace-period)
  * Deviates: Dead containers are removed in their pod's sync, without a collection every minute. An evicted or deleted
  * pod keeps its last containers until it leaves the API or the disk is under pressure, and its sandbox until it leaves
- * the API; Kubernetes removes both in the next collection.
+ * the API; Kubernetes removes both in the next collection. (row status-of-evicted-pod)
  */
 import { Effect } from "effect"
 import { newestSandbox, runsOf } from "#impl/kubelet/runs.ts"
@@ -12,7 +13,9 @@ import type { Hooks } from "#impl/kubelet/hooks.ts"
 import type { Parts } from "#impl/kubelet/parts.ts"
 import type { RuntimeClient, RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
 import { TerminationOrder } from "#impl/kubelet/termination-order.ts"
-import { stopGrace_ms, abortIfTerminating, type Worker, type WorkerJournal } from "#impl/kubelet/worker.ts"
+import {
+  abortIfShortened, abortIfTerminating, cancelIfShortened, stopGrace_ms, type Worker, type WorkerJournal
+} from "#impl/kubelet/worker.ts"
 import type { Process } from "#impl/ports.ts"
 import type { ContainerState as Run } from "#impl/ports/runtime.ts"
 import { runtimeRequestTimeout_ms, syncErrorBackOff_ms } from "#model/limits/kubelet.ts"
@@ -46,7 +49,7 @@ export class Stopper {
       const order = worker.pod && new TerminationOrder(this.#process, worker.pod.spec, running.map(({ name }) => name))
       const stops = running.map((run) => Effect.exit(this.kill(worker, run, grace_s, order)))
       const outcomes = yield* Effect.all(stops, { concurrency: "unbounded" })
-      yield* abortIfTerminating(worker)
+      yield* abortIfShortened(worker)
       // A sandbox is stopped even if the stop of a container has failed (killPodWithSyncResult).
       for (const id of view.sandboxes.keys()) yield* this.#runtime.call({ verb: "stopSandbox", id })
       yield* Effect.all(outcomes)
@@ -57,16 +60,16 @@ export class Stopper {
   kill(worker: Worker, run: Run, grace_s: number, order?: TerminationOrder): Effect.Effect<void, RuntimeFailed> {
     const container = worker.pod && containerNamed(worker.pod.spec, run.name)
     return Effect.gen({ self: this }, function*() {
-      yield* abortIfTerminating(worker)
-      worker.cancels.push(() => order?.ended(run.name))
+      yield* abortIfShortened(worker)
+      cancelIfShortened(worker, () => order?.ended(run.name))
       this.#journal.events?.killing(worker.pod, run.name, worker.probes)
       const hookDuration_s = yield* this.#awaits("preStop", this.#hooks.preStop(worker, container, run, grace_s))
       const waited_s = order === undefined ? 0 : yield* order.wait(run.name, grace_s - hookDuration_s)
-      yield* abortIfTerminating(worker)
+      yield* abortIfShortened(worker)
       const grace_ms = stopGrace_ms(grace_s - hookDuration_s - waited_s)
       const call = this.#runtime.begin({ verb: "stopContainer", id: run.id, grace_ms },
         grace_ms + runtimeRequestTimeout_ms)
-      worker.cancels.push(call.cancel)
+      cancelIfShortened(worker, call.cancel)
       yield* this.#awaits("stop", call.answer)
       // After a failed call the sidecars wait until the grace period ends (killContainer).
       order?.ended(run.name)
@@ -78,7 +81,6 @@ export class Stopper {
     return Effect.gen({ self: this }, function*() {
       for (const run of runs) {
         if (run.state === "running") yield* this.kill(worker, run, 0)
-        yield* abortIfTerminating(worker)
         yield* this.#runtime.call({ verb: "removeContainer", id: run.id })
       }
     })

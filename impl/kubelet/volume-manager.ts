@@ -8,10 +8,12 @@
  * Source: pkg/kubelet/volumemanager WaitForAttachAndMount, reconciler; operationexecutor
  * GenerateVerifyControllerAttachedVolumeFunc, v1.36.
  * Deviates: A volume leaves `volumesInUse` at once instead of with the next node status, and no reconciler runs
- * every 100 ms.
+ * every 100 ms. (row kubelet-timing)
  * Deviates: The kubelet sets up a pod's volumes one after the other; Kubernetes sets them up concurrently.
+ * (row kubelet-timing)
  * Deviates: The kubelet mounts no terminating claim; Kubernetes mounts one that still has its protection finalizer. A
  * pod whose volume exceeds the driver's attach limit keeps waiting; Kubernetes rejects it.
+ * (row mount-of-terminating-claim)
  */
 import { createHash } from "node:crypto"
 import { Effect, Semaphore } from "effect"
@@ -22,6 +24,7 @@ import { type Dependencies as LocalDependencies, LocalVolumes, notReady, notYet 
 import type { RuntimeFailed } from "#impl/kubelet/runtime-client.ts"
 import type { Cell } from "#impl/ports.ts"
 import type { Mounted, StorageFailed } from "#impl/ports/storage.ts"
+import { syncErrorBackOff_ms } from "#model/limits/kubelet.ts"
 import { attachWait_ms, volumesRetry_ms } from "#model/limits/storage.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { PersistentVolume } from "#model/objects/persistent-volume.ts"
@@ -75,7 +78,8 @@ export class VolumeManager {
   /**
    * The volumes that need no attachment and have been set up, by pod UID.
    * Deviates: A PersistentVolume that needs no attachment is a directory on each node. That applies to hostPath, local
-   * and nfs, and to a CSI driver without attachRequired.
+   * and nfs, and to a CSI driver without attachRequired. No property sees this, because no event shows the content of
+   * such a volume.
    */
   readonly #directories = new Map<string, Set<string>>()
   readonly #waiting = new Set<Waiting>()
@@ -93,12 +97,25 @@ export class VolumeManager {
     dependencies.node.addHandlers({ added: nodeChanged, updated: (_before, node) => nodeChanged(node) })
   }
 
-  /** Sets up all of the pod's volumes. `onCancel` receives a function that cancels the wait for an attachment. */
+  /** Sets up all of the pod's volumes. `onCancel` receives a function that cancels the current wait. */
   mount(pod: Pod, onCancel: OnCancel): Effect.Effect<void, RuntimeFailed> {
-    const hasClaims = pod.spec.volumes?.some(isClaimed)
-    const localSetUp = this.#local.setUp(pod)
-    return hasClaims !== true ? localSetUp
-      : Effect.andThen(localSetUp, Effect.catch(this.#mountClaimed(pod, onCancel), () => notYet))
+    const local = this.#mountLocal(pod, this.#on.process.monotonic_ms() + attachWait_ms, onCancel)
+    if (pod.spec.volumes?.some(isClaimed) !== true) return local
+    return Effect.andThen(Effect.catch(this.#mountClaimed(pod, onCancel), () => notYet), local)
+  }
+
+  /**
+   * A missing ConfigMap or Secret does not end the sync, so the worker acts on no update of the pod until the timeout.
+   * Deviates: A failed mount is retried every 10 s. Kubernetes doubles the delay from 0.5 s to 2 min.
+   * (row mount-retries)
+   */
+  #mountLocal(pod: Pod, until_ms: number, onCancel: OnCancel): Effect.Effect<void, RuntimeFailed> {
+    return Effect.catch(this.#local.setUp(pod), () => {
+      const left_ms = until_ms - this.#on.process.monotonic_ms()
+      if (left_ms < 1) return notYet
+      const backOff = this.#sleep(Math.min(left_ms, syncErrorBackOff_ms), onCancel)
+      return Effect.andThen(backOff, this.#mountLocal(pod, until_ms, onCancel))
+    })
   }
 
   #mountClaimed(pod: Pod, onCancel: OnCancel): Effect.Effect<void, ApiError | RuntimeFailed | StorageFailed> {
@@ -121,7 +138,8 @@ export class VolumeManager {
       }
       if (volumes.length === 0) return
       const names = volumes.map(([, one]) => uniqueNameOf(one)!)
-      if (names.some((name) => !this.#inUse.includes(name))) yield* this.#nextStatus(onCancel)
+      // A volume is reported as in use only with the next periodic status of the Node.
+      if (names.some((name) => !this.#inUse.includes(name))) yield* this.#sleep(this.#on.untilNextStatus_ms(), onCancel)
       this.#desired.set(uid, names)
       yield* this.#post
       for (const [name, one] of volumes) {
@@ -135,17 +153,18 @@ export class VolumeManager {
     })
   }
 
-  /** Deviates: The kubelet reads a CSIDriver when it mounts a volume. Kubernetes watches them. */
+  /**
+   * Deviates: The kubelet reads a CSIDriver when it mounts a volume. Kubernetes watches them. (row requests-of-kubelet)
+   */
   #isAttachable({ spec: { csi } }: PersistentVolume): Effect.Effect<boolean, ApiError> {
     if (csi === undefined || !this.#on.hasCsiDrivers) return Effect.succeed(csi !== undefined)
     return requiresAttachment(this.#on.client, csi.driver)
   }
 
-  /** A volume is reported as in use only with the next periodic status of the Node. */
-  #nextStatus(onCancel: OnCancel): Effect.Effect<void, RuntimeFailed> {
-    const { process, untilNextStatus_ms } = this.#on
+  #sleep(duration_ms: number, onCancel: OnCancel): Effect.Effect<void, RuntimeFailed> {
+    const { process } = this.#on
     const due = process.cell<void, RuntimeFailed>()
-    process.after(untilNextStatus_ms(), () => due.succeed(undefined))
+    process.after(duration_ms, () => due.succeed(undefined))
     onCancel(() => due.fail(notReady))
     return due.await
   }

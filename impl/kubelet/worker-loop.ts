@@ -3,7 +3,7 @@
  * a failure. It is event-driven; only operations that call the runtime are fibers. Spec: model/kubelet/pod-worker.ts,
  * model/kubelet/container.ts.
  * Deviates: Pods are not resynced every minute: every change in the runtime wakes its pod's worker, and failures are
- * retried.
+ * retried. (row kubelet-timing)
  */
 import { Effect } from "effect"
 import type { Client } from "#impl/client.ts"
@@ -30,6 +30,7 @@ import type { ContainerState } from "#impl/ports/runtime.ts"
 import * as limits from "#model/limits/kubelet.ts"
 import { hasCondition } from "#model/objects/conditions.ts"
 import type { Pod } from "#model/objects/pod.ts"
+import { isTerminal } from "#model/objects/pod/phase.ts"
 import { allRestartingCondition, canRestartAll } from "#model/objects/pod/restart-rules.ts"
 import { containerNamed, containersOf } from "#model/objects/pod/roles.ts"
 import { millisOf } from "#model/objects/time.ts"
@@ -48,6 +49,7 @@ export interface Dependencies {
   readonly pullIntents: PullIntents
   readonly volumes: VolumeManager
   readonly programs?: ProgramRules | undefined
+  readonly release: string | undefined
 }
 
 const deadlineExceeded =
@@ -89,12 +91,11 @@ export class WorkerLoop {
     if (worker.hooked !== container.name) this.#prober.observed(worker, container)
   }
 
-  /** Reports the final status. A deadline that passes during an eviction replaces its reason (ShouldEvict). */
+  /** Reports the final status. A deadline that has passed during the termination fails the pod (ShouldEvict). */
   report(worker: Worker): void {
     const disrupts = worker.rejection?.disrupts
-    const remaining_ms = this.#untilDeadline_ms(worker)
-    if (disrupts !== undefined && remaining_ms !== undefined && remaining_ms <= 0) {
-      worker.rejection = { ...deadlineExceeded, disrupts }
+    if ((this.#untilDeadline_ms(worker) ?? Infinity) <= 0 && !isTerminal(worker.pod!.status.phase)) {
+      worker.rejection = { ...deadlineExceeded, ...disrupts !== undefined && { disrupts } }
     }
     this.#reporter.report(worker)
   }
@@ -121,6 +122,7 @@ export class WorkerLoop {
     if (worker.isBusy) return
     worker.timer?.cancel()
     worker.deadline?.cancel()
+    if (worker.state === "syncing" && worker.pending === undefined) this.#enforceDeadline(worker)
     if (worker.pending !== undefined) {
       const { grace_s, reason } = worker.pending
       worker.pending = undefined
@@ -182,6 +184,7 @@ export class WorkerLoop {
     const deadlineRemaining_ms = this.#untilDeadline_ms(worker)
     if (deadlineRemaining_ms === undefined) return false
     if (deadlineRemaining_ms > 0) {
+      worker.deadline?.cancel()
       worker.deadline =
         process.after(Math.min(Math.ceil(deadlineRemaining_ms), limits.podResync_ms), () => this.wake(worker))
       return false
@@ -195,6 +198,7 @@ export class WorkerLoop {
     // The delay after a failed sync does not hold back an update of the pod (UpdatePod, completeWork).
     if (pod.metadata.generation !== worker.syncedGeneration) worker.startRetry.clear()
     worker.syncedGeneration = pod.metadata.generation
+    // The first report has only just set the start time.
     if (this.#enforceDeadline(worker)) return this.wake(worker)
     const view = this.#on.runtime.view(worker.uid)
     const status = this.#on.statuses.current(worker.uid) ?? pod.status
@@ -216,7 +220,10 @@ export class WorkerLoop {
     const now_ms = this.#on.process.monotonic_ms()
     const until_ms = actions.start.map((start) => this.#starter.waitsUntil(worker, start))
     const due = actions.start.filter((_, i) => until_ms[i]! <= now_ms)
-    if (due.length > 0) return this.#renew(worker, this.#starter.start(worker, pod, { ...actions, start: due }))
+    const onSandbox = (): void => this.#reporter.sandboxCreated(worker)
+    if (due.length > 0) {
+      return this.#renew(worker, this.#starter.start(worker, pod, { ...actions, start: due }, onSandbox))
+    }
     if (kills.length > 0) return this.#renew(worker, this.#replace(worker, pod, kills))
     // A sync computes the status before it finds a back-off, so only the next one reports that (SyncPod).
     if (until_ms.length > 0) this.#retryIn(worker, Math.min(...until_ms) - now_ms)

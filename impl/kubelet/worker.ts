@@ -104,7 +104,7 @@ export const newWorker = (uid: string, pod: Pod | undefined): Worker => ({
 })
 
 const aborted: Effect.Effect<never, RuntimeFailed> = Effect.fail({ message: "the pod is terminating" })
-/** Fails, which aborts the current operation, if a termination is pending. */
+/** Fails, which aborts the current operation, if a termination or a shorter grace period is pending. */
 export const abortIfTerminating = (worker: Worker): Effect.Effect<void, RuntimeFailed> =>
   Effect.suspend(() => worker.pending === undefined ? Effect.void : aborted)
 /** Registers a cancel function, and calls it at once if a termination was requested since the previous wait. */
@@ -112,6 +112,13 @@ export const cancelOnTermination = (worker: Worker) => (cancelWait: () => void):
   worker.cancels.push(cancelWait)
   if (worker.pending !== undefined) cancelWait()
 }
+
+/** A shorter grace period cancels the stop of a terminating pod. A stop within a sync always runs to its end. */
+export const cancelIfShortened = (worker: Worker, cancelWait: () => void): void => {
+  if (worker.state === "terminating") worker.cancels.push(cancelWait)
+}
+export const abortIfShortened = (worker: Worker): Effect.Effect<void, RuntimeFailed> =>
+  worker.state === "terminating" ? abortIfTerminating(worker) : Effect.void
 
 /** The pod's grace period: that of its deletion, or else that of its spec. */
 const effectiveGrace_s = (pod: Pod): number =>
@@ -128,6 +135,12 @@ export const requestTermination = (worker: Worker, reason: Termination["reason"]
 
 /** The grace period that is passed to the runtime, which is at least `stopGrace_min_s`. */
 export const stopGrace_ms = (grace_s: number): number => Math.max(stopGrace_min_s, grace_s) * 1000
+
+/** As Go prints a duration of whole seconds. */
+const durationText = (duration_ms: number): string => {
+  const seconds = Math.round(duration_ms / 1_000)
+  return seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`
+}
 
 const restartCause = (worker: Worker, previous: SeenRun, run: ContainerState): { changed?: true; condemned?: true } => {
   if (!equal(previous.variant, variantOf(run))) return { changed: true }
@@ -228,7 +241,10 @@ export class WorkerJournal {
     const before = worker.backedOff.get(name)
     if (before?.id === id && before.delay_ms === delay_ms) return
     worker.backedOff.set(name, { id, delay_ms })
-    worker.waiting.set(name, { reason: "CrashLoopBackOff" })
+    const { name: pod, namespace, uid } = worker.pod!.metadata
+    const message =
+      `back-off ${durationText(delay_ms)} restarting failed container=${name} pod=${pod}_${namespace}(${uid})`
+    worker.waiting.set(name, { reason: "CrashLoopBackOff", message })
     this.events?.backedOff(worker.pod!, name)
     const exited = worker.seen.get(name)?.variant
     const change = exited === undefined || equal(exited, worker.variants.get(name)) ? {} : { changed: true }

@@ -46,7 +46,7 @@ export interface CacheJournal {
 }
 
 const taintText = (taint: Taint): string => `${taint.key}=${taint.value ?? ""}:${taint.effect}`
-const sameTaints = (a: Node, b: Node): boolean => {
+export const sameTaints = (a: Node, b: Node): boolean => {
   const left = a.spec.taints ?? []
   const right = b.spec.taints ?? []
   return left === right ||

@@ -80,6 +80,8 @@ export interface Plugin {
   readonly weight?: number
   /** The queueing hint: whether to retry a pod that this plugin rejected. If absent, every event requeues the pod. */
   readonly queueingHint?: (event: ClusterEvent, pod: PodInfo) => boolean
+  /** Without this, each change of a node's taints requeues the pod (buildQueueingHintMap, kubernetes#109437). */
+  readonly hintsAtTaints?: true
 }
 
 /** Builds a snapshot directly from objects, without a scheduler cache. */

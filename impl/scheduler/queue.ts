@@ -5,6 +5,7 @@
 import { exponentialBackoff_ms } from "#impl/backoff.ts"
 import { Heap } from "#impl/heap.ts"
 import { limitOf } from "#impl/limits.ts"
+import { sameTaints } from "#impl/scheduler/cache.ts"
 import type { ClusterEvent, Plugin } from "#impl/scheduler/framework.ts"
 import { isResized, type PodInfo, podInfo, sameRecord } from "#impl/scheduler/node-info.ts"
 import type { StateOf } from "#impl/journal.ts"
@@ -47,10 +48,14 @@ export interface QueueParts {
 }
 const askAgain_ms = 50
 
+const changesTaints = (event: ClusterEvent): boolean =>
+  event.kind === "nodeUpdated" && !sameTaints(event.before, event.node.node!)
+
 const isWakeUp = (event: ClusterEvent, pod: QueuedPod): boolean =>
   !(event.kind === "assignedPodDeleted" && event.wasOnlyNominated === true && event.pod.priority < pod.info.priority) &&
   !(event.kind === "assignedPodDeleted" && event.hasNewNomination === true && event.pod.uid === pod.info.uid) &&
-  pod.rejectedBy.some((plugin) => plugin.queueingHint?.(event, pod.info) !== false)
+  pod.rejectedBy.some((plugin) =>
+    (plugin.hintsAtTaints === undefined && changesTaints(event)) || plugin.queueingHint?.(event, pod.info) !== false)
 
 export const defaultQueueParts: QueueParts = {
   replayInFlight: (events, pod) => events.some((event) => isWakeUp(event, pod)),

@@ -2,7 +2,8 @@
  * The kubelets in the exhaustive search. No other component sees a container start, so a pod's starts and the report
  * of them are one step. So are its stops and its removal.
  * Deviates: A kubelet admits every pod. Every container starts and passes its probes, unless its image is under
- * missing/, and every readiness gate opens. Only the containers of a pod that is not to restart ever exit, with 0.
+ * missing/, and every readiness gate opens. Only the containers of a pod that is not to restart ever exit, with 0. No
+ * verdict rests on this, because the exhaustive search names its scope, and the simulator confirms its counterexamples.
  */
 import { hasDeletionTimestamp } from "#model/api-server/life.ts"
 import { isServed, type Mover, moverOf, NoCandidate, type Observed } from "#model/composition/mover.ts"

@@ -3,15 +3,15 @@
  * Endpoints of any Service with it.
  *
  * Source: pkg/controller/endpoint/endpoints_controller.go syncService, v1.36.
- * Deviates: Endpoints have no trigger time. (row endpoints-without-trigger-time)
  * Deviates: Endpoints without a Service are deleted at the controller's start only if they have its label, and then
  * also at any later time. (row endpoints-without-service)
  */
 import { Effect } from "effect"
 import { controller as make, together, type Write } from "#impl/controller.ts"
 import type { Subset } from "#impl/controller/hash-order.ts"
-import { groupsOf } from "#impl/controllers/endpoint-slice/endpoints.ts"
+import { groupsOf, hasChanged } from "#impl/controllers/endpoint-slice/endpoints.ts"
 import { isOverCapacity, repacked, truncated } from "#impl/controllers/endpoint-slice/subsets.ts"
+import { triggerTimeAnnotation, TriggerTimes } from "#impl/controllers/endpoint-slice/trigger-time.ts"
 import type { Informers } from "#impl/informer.ts"
 import type { Controller } from "#impl/ports/controllers.ts"
 import { type ApiObject, type GivenObject, keyOf, type Resource } from "#model/kinds.ts"
@@ -34,10 +34,17 @@ const selects = ({ spec: { selector, type } }: Service, { metadata: { labels = {
   type !== "ExternalName" && selector !== undefined
   && Object.entries(selector).every(([key, value]) => labels[key] === value)
 
-const subsetsOf = (service: Service, view: View): ReadonlyArray<Subset> => {
-  const { metadata: { namespace }, spec: { ports: wanted = [], publishNotReadyAddresses } } = service
-  const pods = view.of("pods").index("namespace", inNamespace)(namespace).filter((pod) =>
-    selects(service, pod) && (publishNotReadyAddresses === true || pod.metadata.deletionTimestamp === undefined))
+const isAffected = (service: Service, before: Pod, pod: Pod): boolean => {
+  const [selectedBefore, selectsNow] = [selects(service, before), selects(service, pod)]
+  return before === pod || hasChanged(before, pod) ? selectedBefore || selectsNow : selectedBefore !== selectsNow
+}
+
+/** Each incarnation of the process has its own informers, and so its own timestamps. */
+const triggerTimes = new WeakMap<View, TriggerTimes>()
+
+const subsetsOf = (service: Service, selected: ReadonlyArray<Pod>): ReadonlyArray<Subset> => {
+  const { ports: wanted = [], publishNotReadyAddresses } = service.spec
+  const pods = selected.filter((pod) => publishNotReadyAddresses === true || pod.metadata.deletionTimestamp === undefined)
   const { groups } = groupsOf(service, pods)
   return repacked([...groups].toSorted(([a], [b]) => a < b ? -1 : 1).flatMap(([, group]) => {
     const endpoints = [...group.endpoints.values()]
@@ -55,20 +62,26 @@ const writer = make<"services">(name, {
   queue: "endpoint", of: "services", workers, parts: {},
   also: {
     pods: (pod, view, _, before = pod) => view.of("services").index("namespace", inNamespace)(pod.metadata.namespace)
-      .filter((service) => selects(service, pod) || selects(service, before)).map(keyOf),
+      .filter((service) => isAffected(service, before, pod)).map(keyOf),
     [resource as never]: (endpoints: ApiObject) => [keyOf(endpoints)]
   },
   act: (sync, { object: service, view }, { client }) => Effect.gen(function*() {
     if (service.spec.type === "ExternalName" || service.spec.selector === undefined) return undefined
     const found: Endpoints | undefined = view.of(resource).get(sync.key)
     const labels = labelsOf(service)
-    const complete = subsetsOf(service, view)
-    const subsets = truncated(complete)
     const { name, namespace } = service.metadata
-    const { [overCapacity]: truncation, ...others } = found?.metadata.annotations ?? {}
-    const annotations = isOverCapacity(complete) ? { ...others, [overCapacity]: "truncated" } : others
+    const pods = view.of("pods").index("namespace", inNamespace)(namespace).filter((pod) => selects(service, pod))
+    const triggerTime = triggerTimes.getOrInsertComputed(view, () => new TriggerTimes()).of(sync.key, service, pods)
+    const complete = subsetsOf(service, pods)
+    const subsets = truncated(complete)
+    const { [overCapacity]: truncation, [triggerTimeAnnotation]: _, ...others } = found?.metadata.annotations ?? {}
+    const annotations: Record<string, string> = {
+      ...others,
+      ...isOverCapacity(complete) && { [overCapacity]: "truncated" },
+      ...triggerTime !== undefined && { [triggerTimeAnnotation]: triggerTime }
+    }
     const isMarkedRight = truncation === annotations[overCapacity]
-    const metadata = { ...found?.metadata, name, namespace, labels, ...isMarkedRight ? {} : { annotations } }
+    const metadata = { ...found?.metadata, name, namespace, labels, annotations }
     const object = { apiVersion: "v1", kind: "Endpoints", metadata,
       ...subsets.length === 0 ? {} : { subsets } } as unknown as GivenObject
     if (found === undefined) {

@@ -5,6 +5,7 @@
  * ShouldPodBeInEndpoints, ShouldSetHostname; util/endpointset.go; reconciler.go reconcileByAddressType, v1.36.
  */
 import type { Endpoint, EndpointPort } from "#model/objects/endpoint-slice.ts"
+import { equal } from "#model/objects/equality.ts"
 import type { Node } from "#model/objects/node.ts"
 import type { Pod } from "#model/objects/pod.ts"
 import { isOver, isReady } from "#model/objects/pod/phase.ts"
@@ -106,3 +107,12 @@ export const groupsOf = (
   }
   return { groups, podsWithoutNode }
 }
+
+/**
+ * Every update of a terminating pod affects its endpoint. After a new list, `before` can be a namesake of the pod.
+ * Deviates: Kubernetes does not compare the UIDs, and notices a namesake only by one of the other differences.
+ * (row endpoint-of-namesake)
+ */
+export const hasChanged = (before: Pod, pod: Pod): boolean => pod.metadata.deletionTimestamp !== undefined
+  || before.metadata.uid !== pod.metadata.uid
+  || isReady(before) !== isReady(pod) || !equal(before.status.podIPs ?? [], pod.status.podIPs ?? [])

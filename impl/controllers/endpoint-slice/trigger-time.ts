@@ -7,6 +7,8 @@
 import type { Pod } from "#model/objects/pod.ts"
 import type { Service } from "#model/objects/service.ts"
 
+export const triggerTimeAnnotation = "endpoints.kubernetes.io/last-change-trigger-time"
+
 interface Timestamps {
   readonly service: string
   /** The lastTransitionTime of the Ready condition, by pod name. */

@@ -181,10 +181,11 @@ export class TaintEviction {
   /** addConditionAndDeletePod: acts on the pod that currently has this name, regardless of its UID. */
   #markAndDelete({ namespace, name }: Eviction): Effect.Effect<void, ApiError> {
     return Effect.gen({ self: this }, function*() {
-      const { metadata: { resourceVersion }, status } = yield* this.#client.get("pods", namespace, name)
+      const { metadata: { generation, resourceVersion }, status } = yield* this.#client.get("pods", namespace, name)
       const target: PodCondition = {
         type: "DisruptionTarget", status: "True", reason: "DeletionByTaintManager",
-        message: "Taint manager: deleting due to NoExecute taint", lastTransitionTime: timeOf(this.#process.wall_ms())
+        message: "Taint manager: deleting due to NoExecute taint", lastTransitionTime: timeOf(this.#process.wall_ms()),
+        ...generation !== undefined && { observedGeneration: generation }
       }
       yield* this.#client.patchStatus("pods", namespace, name,
         { metadata: { resourceVersion }, status: { conditions: withCondition(status.conditions ?? [], target) } })

@@ -12,6 +12,7 @@ const toleratesCordon = ({ spec }: Pod): boolean => tolerates(spec.tolerations, 
 
 export const nodeUnschedulable: Plugin = {
   name: "NodeUnschedulable",
+  hintsAtTaints: true,
   filter: ({ pod }) => (node) => node.unschedulable && !toleratesCordon(pod) ? cordoned : undefined,
   queueingHint: (event, { pod, uid }) => {
     switch (event.kind) {

@@ -172,5 +172,6 @@ const queueingHint = (event: ClusterEvent, { pod, uid }: PodInfo): boolean => {
 
 export const podTopologySpread: Plugin = {
   name: "PodTopologySpread", filter, dependsOnOtherNodes: true, score, weight: limits.podTopologySpreadWeight,
+  hintsAtTaints: true,
   queueingHint
 }

@@ -17,6 +17,7 @@ const countUntoleratedSoftTaints = ({ pod }: PodInfo, { softTaints }: NodeInfo):
 
 export const taintToleration: Plugin = {
   name: "TaintToleration",
+  hintsAtTaints: true,
   filter: ({ pod }) => ({ hardTaints }) => toleratesAll(pod, hardTaints) ? undefined : untolerated,
   score: (pod, feasible) => feasible.some(({ softTaints }) => softTaints.length > 0)
     ? normalizeScores(feasible.map((node) => countUntoleratedSoftTaints(pod, node)), true) : undefined,

@@ -88,16 +88,6 @@ export const networkDifferences: ReadonlyArray<Difference> = [
     detector: onRecreation("pods")
   },
   {
-    name: "endpoints-without-trigger-time",
-    says:
-      "Kubernetes annotates Endpoints with the time of the change that caused their update. The simulator does " +
-      "not.",
-    fields: ["endpoints metadata.annotations"],
-    effect: "adds",
-    when: "the controller writes Endpoints",
-    detector: onChange("endpoints", ({ object }) => isManaged(object))
-  },
-  {
     name: "endpoints-without-service",
     says:
       "Kubernetes deletes all Endpoints without a Service when its controller starts. The simulator deletes only " +

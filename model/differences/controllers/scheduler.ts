@@ -70,8 +70,6 @@ const isBoundAtVolumeLimit = ({ object: pod, previous }: Change<Pod>, stored: St
   })
 }
 
-const isRejected = onChange("pods", ({ object }) => rejectionOf(object) !== undefined)
-
 export const schedulerDifferences: ReadonlyArray<Difference> = [
   {
     name: "scores-of-nodes",
@@ -91,8 +89,7 @@ export const schedulerDifferences: ReadonlyArray<Difference> = [
       "other events requeue it.",
     fields: ["pods spec.nodeName"],
     effect: "lacks",
-    when: "a pod is unschedulable",
-    detector: isRejected
+    when: "a pod is unschedulable"
   },
   {
     name: "condition-of-bound-pod",
@@ -101,8 +98,7 @@ export const schedulerDifferences: ReadonlyArray<Difference> = [
       "bound. The simulator's write conflicts.",
     fields: ["pods status.conditions", "pods status.nominatedNodeName"],
     effect: "lacks",
-    when: "a pod changes while the scheduler rejects it",
-    detector: isRejected
+    when: "a pod changes while the scheduler rejects it"
   },
   {
     name: "scheduler-messages",

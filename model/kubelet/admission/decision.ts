@@ -7,7 +7,8 @@
  * Source: HandlePodAdditions in pkg/kubelet/kubelet.go; lifecycle/predicate.go; eviction/eviction_manager.go Admit;
  *         preemption/preemption.go; nodeshutdown/nodeshutdown_manager_linux.go; sysctl/allowlist.go; v1.36.
  * Deviates: The rules leave out AppArmor. They allow a rejection for a NoExecute taint or a host
- * port, and do not require it. Of several reasons that are true, they allow any.
+ * port, and do not require it. Of several reasons that are true, they allow any. No property sees this, because these
+ * rules only check the kubelet, and change no run.
  */
 import { decisionChart } from "#model/decision-chart.ts"
 import type { Rule } from "#model/described.ts"

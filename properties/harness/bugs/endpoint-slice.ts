@@ -1,6 +1,6 @@
 /** Planted bugs of the EndpointSlice controller, one of each of Sieve's classes among them (OSDI 2022). */
 import { Effect } from "effect"
-import { hasChanged } from "#impl/controllers/endpoint-slice.ts"
+import { hasChanged } from "#impl/controllers/endpoint-slice/endpoints.ts"
 import { equal } from "#model/objects/equality.ts"
 import { isReady } from "#model/objects/pod/phase.ts"
 import type { Bug } from "#harness/bugs/bug.ts"

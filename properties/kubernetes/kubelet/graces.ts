@@ -7,7 +7,8 @@
  *
  * In Kubernetes a stop in progress keeps its grace period, because SyncPod and SyncTerminatingPod do not pass on the
  * context that UpdatePod cancels. A shortened grace period therefore need not take effect, and a deletion waits for an
- * earlier stop. The simulated kubelet cancels that stop, which a second property checks.
+ * earlier stop. The simulated kubelet does cancel the stop of a terminating pod, which
+ * a second property checks.
  * Source: SyncTerminatingPod in pkg/kubelet/kubelet.go, pod_workers.go calculateEffectiveGracePeriod, v1.36.
  */
 import { gracePeriod_s, stopTimeout_ms } from "#model/kubelet/stops/grace-period.ts"
@@ -19,7 +20,7 @@ import { Kubelets, type Termination } from "#properties/kubernetes/kubelet/kubel
 import { NodeFaults } from "#properties/kubernetes/kubelet/node-faults.ts"
 import { about, always, needing, type Property, simulatorOnly, type Violation } from "#properties/framework/property.ts"
 import { Waits } from "#properties/kubernetes/kubelet/waits.ts"
-import { endOf_ms, type Wait } from "#properties/kubernetes/kubelet/waits/wait.ts"
+import { endOf_ms } from "#properties/kubernetes/kubelet/waits/wait.ts"
 
 /** A failed call is retried, and a call to a slow runtime is not abandoned before its timeout. */
 const recoveryTime_ms = 2 * syncErrorBackOff_ms + runtimeRequestTimeout_ms
@@ -45,8 +46,7 @@ const occupied_ms = (history: History, pod: Pod, from_ms: number, cancelsStops: 
   const [first] = history.part(Kubelets).worker(pod.spec.nodeName!, pod.metadata.uid)?.terminations ?? []
   const isStopping = !cancelsStops && first !== undefined && isForOtherReason(first, from_ms)
   const earlier = [...waits.ofNode(pod), ...waits.beforeTermination(pod), ...isStopping ? waits.ofTermination(pod) : []]
-  const isCancelled = ({ kind }: Wait): boolean => cancelsStops && (kind === "stop" || kind === "preStop")
-  return Math.max(0, endOf_ms(earlier.filter((wait) => !isCancelled(wait))) - from_ms)
+  return Math.max(0, endOf_ms(earlier) - from_ms)
 }
 
 /** Describes a grace period of the pod that should have ended, if any. An operation in progress finishes first. */

@@ -39,6 +39,8 @@ const hasGrown = ({ spec }: Pod, before: KnownNode, after: KnownNode): boolean =
     && (after.allocatable[resource] ?? 0) > (before.allocatable[resource] ?? 0))
 const empty: Sums = new Map()
 const interPodPlugins: ReadonlySet<string> = new Set(["PodTopologySpread", "InterPodAffinity"])
+/** Each other plugin gets a hint that always requeues for a change of taints (buildQueueingHintMap in scheduler.go). */
+const taintPlugins: ReadonlySet<string> = new Set(["NodeUnschedulable", "PodTopologySpread", "TaintToleration"])
 
 /** The hint of the inter-pod plugins: a node event may add a domain or move a node between domains. */
 const changesDomains = ({ after, before, kind }: ClusterEvent, plugin: string, pod: Pod): boolean => {
@@ -58,6 +60,8 @@ const queueingHint = (change: ClusterEvent, plugin: string, pod: Pod): boolean =
       && mattersTo(plugin, pod, other, kind === "assignedPodAdded")
   }
   if (after?.node.metadata.uid === "" || before?.node.metadata.uid === "") return true
+  const changesTaints = before !== undefined && after !== undefined && taintsOf(before) !== taintsOf(after)
+  if (changesTaints && !taintPlugins.has(plugin)) return true
   if (interPodPlugins.has(plugin)) return changesDomains(change, plugin, pod)
   const filter = plugins.get(plugin)
   if (after === undefined || filter === undefined || filter(pod, noNeighbours)(after, empty).length > 0) return false
