@@ -5,6 +5,8 @@
  * An eviction decrements disruptionsAllowed by a conditional write, so two evictions never share one disruption. If it
  * fails afterwards, the disruption stays used until the disruption controller expires the pod's entry.
  * Source: kubernetes registry/core/pod/storage/eviction.go, v1.36.
+ * Deviates: The client's resourceVersion precondition also applies to an unready pod whose budget is not charged.
+ * Kubernetes replaces it with the version that it has read. (row eviction-of-stale-version)
  */
 import { Effect, Result } from "effect"
 import type { ServerContext } from "#impl/api-server/context.ts"

@@ -4,6 +4,8 @@
  * Evictions write the same status. Both writers use a resourceVersion precondition and read again after a conflict, so
  * a stale count never overwrites a granted eviction.
  * Source: pkg/controller/disruption/disruption.go, v1.36.
+ * Deviates: A pod that several budgets cover always wakes the first one in the cache. getPdbForPod picks any of them
+ * for each event. (row budget-of-shared-pod)
  */
 import { Effect } from "effect"
 import { type ApiError, messageOf } from "#impl/client/errors.ts"

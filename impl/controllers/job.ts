@@ -8,6 +8,14 @@
  * default.
  * Deviates: The Job controller expects deletions by UID, including those of a finishing Job. Kubernetes counts any
  * pod's deletion, and sets no expectations for a finishing Job. (row job-expectations)
+ * Deviates: A failed sync sets no timer for activeDeadlineSeconds, so the Job fails at its next retry, up to 60 s late.
+ * syncJob sets the timer before it writes. (row job-deadline-after-failure)
+ * Deviates: A ready pod whose deletion fails still counts in status.ready. deleteActivePods and deleteJobPods subtract
+ * it. (row ready-after-failed-deletion)
+ * Deviates: The back-off is kept by the Job's UID. Kubernetes keeps it by name, so a new Job inherits it if the
+ * informer misses the deletion of the earlier one. (row back-off-of-earlier-job)
+ * Deviates: A new leader removes the tracking finalizer from the pods of a finished Job. Kubernetes waits for a change
+ * of the Job or the pod's deletion (addJob, addPod). (row finalizer-under-finished-job)
  */
 import { Effect, Result } from "effect"
 import {

@@ -4,6 +4,8 @@
  * Source: pkg/controller/deployment/{rolling,recreate,sync}.go, util/deployment_util.go, v1.36.
  * Deviates: An old ReplicaSet loses its unavailable and its surplus replicas in one update; Kubernetes sends two.
  * (row old-replicas-in-one-update)
+ * Deviates: A new ReplicaSet without replicas is never saturated, so a Recreate Deployment that is scaled to zero can
+ * keep several active old ones. IsSaturated accepts it. (row saturated-at-zero)
  */
 import { byAge, desiredOf, isOfTemplate, isRolling, margins, maxReplicasOf } from "#impl/controllers/deployment/sets.ts"
 import type { Deployment } from "#model/objects/deployment.ts"

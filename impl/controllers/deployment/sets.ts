@@ -4,6 +4,8 @@
  * Deviates: The pod template hash is computed over JSON instead of Go's printed form, so ReplicaSet names differ from
  * those of a real cluster. No property sees this, because the hash is a generated name, which a property can only
  * compare with another.
+ * Deviates: Templates differ if a quantity has another format, as 1Gi and 1073741824. EqualIgnoreHash compares the
+ * values. (row equal-quantities)
  */
 import { ownerReference } from "#impl/controller.ts"
 import { templateHash } from "#impl/controller/template-hash.ts"

@@ -1,6 +1,10 @@
 /**
  * controllers/job/writes: decides which pods a Job creates and deletes.
  * Source: pkg/controller/job/job_controller.go manageJob, activePodsForRemoval; indexed_job_utils.go, v1.36.
+ * Deviates: Pods that tie on every criterion for deletion stay in the informer's order. Kubernetes takes them in the
+ * order of a map. (row job-scale-down-ties)
+ * Deviates: The same holds in an Indexed Job, where Kubernetes deletes the lowest index first among up to 12 pods.
+ * (row indexed-job-ties)
  */
 import { ownerReference, type Write } from "#impl/controller.ts"
 import { byRestarts, phaseRank, readySince } from "#impl/controller/pod-progress.ts"

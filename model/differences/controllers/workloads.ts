@@ -1,14 +1,30 @@
 /** The differences of the controllers of workloads. */
 import { controllerOf } from "#model/controller.ts"
-import { type Change, onChange, onEvent, onRecreation, type Stored } from "#model/differences/controllers/detectors.ts"
+import {
+  type Change,
+  isNewManager,
+  onChange,
+  onEvent,
+  onRecreation,
+  type Stored
+} from "#model/differences/controllers/detectors.ts"
+import {
+  conflictOfEviction,
+  desiredReplicas,
+  failureBeforeDeadline,
+  hasTrackedPodOfFinishedJob,
+  isSaturatedAtZero,
+  keepsSomePods,
+  reformatsQuantity,
+  sharesPod
+} from "#model/differences/controllers/workloads/detectors.ts"
 import type { Difference } from "#model/differences/difference.ts"
 import type { Objects } from "#model/kinds.ts"
 import { equal } from "#model/objects/equality.ts"
+import { isIndexed } from "#model/objects/job.ts"
 import type { Pod } from "#model/objects/pod.ts"
 
 type ReplicaSet = Objects["replicasets"]
-
-const desiredReplicas = "deployment.kubernetes.io/desired-replicas"
 
 const isScaledDown = ({ object, previous }: Change<{ readonly spec: { readonly replicas: number } }>): boolean =>
   previous !== undefined && object.spec.replicas < previous.spec.replicas
@@ -157,6 +173,26 @@ export const workloadDifferences: ReadonlyArray<Difference> = [
     detector: onChange("replicasets", losesBothKinds, ["deployments"])
   },
   {
+    name: "equal-quantities",
+    says:
+      "Kubernetes compares the quantities of two templates by value, so 1Gi equals 1073741824. The simulator " +
+      "compares their formats too, and starts a rollout.",
+    fields: ["replicasets", "pods", "containers", "deployments status", "deployments metadata.annotations"],
+    effect: "adds",
+    when: "a Deployment's template differs from a ReplicaSet's only in the format of a quantity",
+    detector: onChange("deployments", reformatsQuantity, ["replicasets"])
+  },
+  {
+    name: "saturated-at-zero",
+    says:
+      "Kubernetes scales the old ReplicaSets down if the new one was last sized for zero replicas and the Deployment " +
+      "wants none. The simulator leaves them as they are.",
+    fields: ["replicasets", "pods", "containers", "deployments status"],
+    effect: "adds",
+    when: "a Recreate Deployment with several active ReplicaSets returns to zero replicas and an earlier template",
+    detector: onChange("deployments", isSaturatedAtZero, ["replicasets"])
+  },
+  {
     name: "template-without-labels",
     says: "Kubernetes creates no pod for a ReplicaSet whose template has no labels. The simulator does.",
     fields: ["pods", "replicasets status"],
@@ -203,6 +239,88 @@ export const workloadDifferences: ReadonlyArray<Difference> = [
       (_, stored) => stored.all("statefulsets").some(Boolean) || stored.all("replicationcontrollers").some(Boolean),
       ["statefulsets", "replicationcontrollers"]
     )
+  },
+  {
+    name: "budget-of-shared-pod",
+    says:
+      "For each change of a pod, Kubernetes syncs any one of the PodDisruptionBudgets that cover it. The simulator " +
+      "always syncs the same one.",
+    fields: ["poddisruptionbudgets status"],
+    effect: "lacks",
+    when: "several PodDisruptionBudgets cover one pod",
+    detector: onEvent(sharesPod, ["poddisruptionbudgets"])
+  },
+  {
+    name: "eviction-of-stale-version",
+    says:
+      "Kubernetes ignores an eviction's resourceVersion precondition if the pod is not ready and its " +
+      "PodDisruptionBudget is not charged. The simulator rejects the eviction.",
+    fields: ["requests", "pods", "containers"],
+    effect: "adds",
+    when: "an eviction is rejected with a conflict",
+    detector: conflictOfEviction
+  },
+  {
+    name: "job-deadline-after-failure",
+    says:
+      "Kubernetes fails a Job at its activeDeadlineSeconds even while its syncs fail, as under a full quota. The " +
+      "simulator does so at the next retry, up to 60 s later.",
+    fields: ["jobs status", "pods", "containers"],
+    effect: "adds",
+    when: "a Job's sync fails in the last minute before its deadline",
+    detector: failureBeforeDeadline
+  },
+  {
+    name: "ready-after-failed-deletion",
+    says:
+      "Kubernetes stops counting a Job's pod as ready even if it fails to delete the pod. The simulator still counts " +
+      "it.",
+    fields: ["jobs status.ready"],
+    effect: "lacks",
+    when: "the Job controller fails to delete a pod",
+    detector: onEvent(
+      ({ entity, event }) => event.type === "sync.failed" && event.verb === "delete" && entity.startsWith("job:")
+    )
+  },
+  {
+    name: "back-off-of-earlier-job",
+    says:
+      "Kubernetes can delay a Job's pods by the back-off of an earlier Job of the same name. The simulator forgets " +
+      "it.",
+    fields: ["pods metadata.creationTimestamp", "jobs status.active"],
+    effect: "lacks",
+    when: "a Job is created again, and the Job controller misses the deletion",
+    detector: onRecreation("jobs")
+  },
+  {
+    name: "finalizer-under-finished-job",
+    says:
+      "Kubernetes can leave the tracking finalizer on a finished Job's pod until the pod is deleted. The simulator " +
+      "removes it when the leader changes.",
+    fields: ["pods metadata.finalizers"],
+    effect: "lacks",
+    when: "the leader changes while a finished Job has a pod with the tracking finalizer",
+    detector: onEvent((line, stored) => isNewManager(line) && hasTrackedPodOfFinishedJob(stored), ["jobs", "pods"])
+  },
+  {
+    name: "job-scale-down-ties",
+    says:
+      "Kubernetes deletes any of a Job's pods that tie on every criterion. The simulator takes them in the order of " +
+      "its cache.",
+    fields: ["pods metadata.deletionTimestamp"],
+    effect: "lacks",
+    when: "a Job keeps some of its pods after its parallelism is lowered",
+    detector: onChange("jobs", keepsSomePods)
+  },
+  {
+    name: "indexed-job-ties",
+    says:
+      "Of an Indexed Job's pods that tie on every criterion, Kubernetes deletes the one with the lowest index. The " +
+      "simulator takes them in the order of its cache.",
+    fields: ["pods metadata.deletionTimestamp"],
+    effect: "adds",
+    when: "an Indexed Job keeps some of its pods after its parallelism is lowered",
+    detector: onChange("jobs", (change) => isIndexed(change.object) && keepsSomePods(change))
   },
   {
     name: "job-expectations",
