@@ -17,6 +17,7 @@ const tasks = {
     "simulator-version": [[`${harness}/dev/simulator-version/raise.ts`]],
     rates: [["properties/main.ts", "rates"]],
     "stored-runs": [[largeHeap, `${harness}/dev/stored-runs/generate.ts`]],
+    "real-runs": [[`${harness}/dev/real-runs/generate.ts`]],
     corpus: [[quiet, `${harness}/dev/strength/distill.ts`]]
   },
   measure: {
@@ -25,7 +26,8 @@ const tasks = {
     "rule-mutants": [[`${harness}/dev/strength/rule-mutation.ts`]],
     coverage: [[quiet, `${harness}/dev/strength/branch-coverage.ts`]],
     branches: [[`${harness}/dev/strength/untaken-branches.ts`]],
-    allowances: [[`${harness}/dev/strength/allowances.ts`]]
+    allowances: [[`${harness}/dev/strength/allowances.ts`]],
+    fidelity: [[largeHeap, `${harness}/dev/real-runs/measure.ts`]]
   },
   kubernetes: {
     data: [[`${harness}/dev/kubernetes/update.ts`]],
@@ -41,7 +43,8 @@ const measurements = [
   "rule-mutants conditions      The built-in scopes notice the removal of each condition of the rules",
   "rule-mutants functions       They notice mistakes in the functions behind the rules",
   "coverage                     A campaign takes each branch of the simulator",
-  "branches AREA                A suite takes each branch of the real component"
+  "branches AREA                A suite takes each branch of the real component",
+  "fidelity [--seed N]          The simulator reproduces the shipped real runs, or new ones"
 ]
 
 const [group, name = "", ...given] = process.argv.slice(2)

@@ -79,7 +79,7 @@ const table: ReadonlyArray<Rows> = [
       `${harness}/run/{regressions,event-triggers,simulator-version,focused,request-faults,traffic}`,
       `${harness}/run/{pod-placement,livelock,free-volumes}`,
       `${harness}/checks/conformance/*`,
-      `${harness}/dev/{fidelity,stored-runs}/*`,
+      `${harness}/dev/{fidelity,real-runs,stored-runs}/*`,
       `${harness}/search/recipes/conditions`,
       `${harness}/dev/strength/{allowances/play,blame,bug-search,near-misses,rule-mutation}`,
       `${harness}/dev/strength/campaign/probes`,
@@ -101,7 +101,7 @@ const table: ReadonlyArray<Rows> = [
       `${kubernetes}/{cluster/large,cluster/level-triggered,etcd/refinement}`,
       `${kubernetes}/kubelet/{real-manifests,wrong-behaviours}`,
       `${harness}/{checks/guard-descriptions,checks/liveness,generate/openb,run/abstract-store,run/open-kinds}`,
-      `${harness}/dev/differential/{missing-facts,same-ties}`,
+      `${harness}/dev/differential/same-ties`,
       "impl/{controller-manager/root-ca-publisher,controllers/cron-job,controllers/endpoint-slice/core-endpoints}"
     ]
   },
@@ -116,7 +116,7 @@ const table: ReadonlyArray<Rows> = [
       `${harness}/{manifests/{application/*,kubernetes-release,snapshot/read},scenario,scenario/kubectl/*}`,
       `${harness}/{modes/judge/{evidence,history/judge,record/*},recordings/read/limits}`,
       `${harness}/modes/judge/check/{cluster-release,coverage,inputs}`,
-      `${harness}/search/{*,{campaign,guided,known-defects,report,results}/**/*}`,
+      `${harness}/search/{*,{campaign,guided,real-runs,report,results}/**/*}`,
       `${harness}/spec/{spec,site}`,
       `${harness}/external/{server,go}/*`,
       `${harness}/dev/{claims,compatibility}`,

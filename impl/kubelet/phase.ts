@@ -104,7 +104,8 @@ export const statusFor = (input: StatusInput, before: PodStatus, holdsTerminal: 
   const { containers, inits } = input.isTerminated ? terminatedStatuses(pod, found) : found
   const computed = input.failure === "deadline" ? "Failed" : phaseOf(input, containers, inits)
   const apiPhase = pod.status.phase
-  const phase = isTerminal(apiPhase) ? apiPhase : holdsTerminal && isTerminal(computed) ? before.phase : computed
+  const isWithheld = holdsTerminal && (isTerminal(computed) || input.failure !== undefined)
+  const phase = isTerminal(apiPhase) ? apiPhase : isWithheld ? before.phase : computed
   const sandbox = newestSandbox(view)
   const hasSandbox = sandbox?.state === "ready"
   const isResetting = input.restartsAll && runsToReset(pod, view).length > 0

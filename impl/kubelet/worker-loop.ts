@@ -130,7 +130,9 @@ export class WorkerLoop {
       worker.state = "terminating"
       this.#on.journal.worker(worker, { type: "podWorker.terminating", grace_s, reason })
     }
-    this.#reporter.report(worker)
+    // The final status is computed once, unless another client has given the pod a different phase.
+    const isReported = this.#on.statuses.current(worker.uid)?.phase === worker.pod?.status.phase
+    if (worker.state !== "terminated" || !isReported) this.#reporter.report(worker)
     // The runtime's state may be stale while disconnected. All workers are woken on reconnection.
     if (!this.#on.runtime.isConnected) return
     if (worker.state === "terminating") {

@@ -49,7 +49,8 @@ const restartsBeforeSidecar = onEvent(
     if (event.type !== "container.started" || event.attempt === 0) return false
     const { spec, status } = stored.get("pods", `${event.namespace}/${event.pod}`) ?? {}
     const last = spec?.initContainers?.at(-1)
-    if (last === undefined || !isSidecar(last) || !spec!.containers.some(({ name }) => name === event.name)) return false
+    if (last === undefined || !isSidecar(last) || !spec!.containers.some(({ name }) => name === event.name))
+      return false
     return status!.initContainerStatuses?.at(-1)?.started !== true
   },
   ["pods"]
@@ -263,7 +264,12 @@ export const kubeletDifferences: ReadonlyArray<Difference> = [
     says:
       "Kubernetes reports a finished pod's phase about 2 s after its readiness. That alone triggers no sync of its " +
       "endpoints, so the pod can stay listed as not ready. The simulator reports both at once.",
-    fields: ["endpoints subsets", "endpointslices endpoints", "endpointslices ports", "endpointslices metadata.generation"],
+    fields: [
+      "endpoints subsets",
+      "endpointslices endpoints",
+      "endpointslices ports",
+      "endpointslices metadata.generation"
+    ],
     effect: "lacks",
     when: "a pod of a Service finishes",
     detector: onChange("pods", ({ object }) => isTerminal(object.status.phase) && !object.metadata.deletionTimestamp),

@@ -44,7 +44,8 @@ describe("a pod's grace period", () => {
       [1_000, actor, { ...event, grace_ms: 30_000 }, id], commits.put(2_000, "pods", terminating(2)), shown(2_000, 3)]
     expect(broken(property, [...lines, tick(42_000)])).toBeUndefined()
     expect(broken(property, [...lines, tick(44_000)])).toContain("still runs")
-    expect(broken(shortened, [...lines, tick(15_000)])).toContain("still runs")
+    expect(broken(shortened, [...lines, tick(42_000)])).toBeUndefined()
+    expect(broken(shortened, [...lines, tick(44_000)])).toContain("still runs")
   })
   it("begins after a stop that the kubelet had decided on for another reason", () => {
     const [, actor, event, id] = runtime(0, "stopping")

@@ -10,7 +10,7 @@ import { loadChoice } from "#harness/options/user-properties.ts"
 import { packageFile } from "#harness/package-files.ts"
 import { temporaryDirectory } from "#harness/processes/temporary-directory.ts"
 import { buildKubernetes } from "#harness/external/confirm/build.ts"
-import { checkRecordings } from "#harness/search/known-defects/check.ts"
+import { checkRecordings } from "#harness/search/real-runs/check.ts"
 
 const module = packageFile("examples/beliefs/true.ts")
 

@@ -1,19 +1,12 @@
 /**
  * npm run differential -- --seed N [--minutes M] [--faults]
- * npm run differential -- [--record COUNT --seed N] [--facts]
  *
- * The first form plays a campaign's generated inputs on the simulator and on Kubernetes. It prints the objects that end
- * differently, and the properties that Kubernetes violates. The second prints the stored facts of real runs that the
- * simulator does not show; --record first replaces them by those of new scenarios. The traces of real runs are written
- * to plimsoll-out/differential.
+ * Plays a campaign's generated inputs on the simulator and on Kubernetes. It prints the objects that end differently,
+ * and the properties that Kubernetes violates. The traces of real runs are written to plimsoll-out/differential.
  */
-import { mkdirSync, writeFileSync } from "node:fs"
+import { mkdirSync } from "node:fs"
 import { parseArgs } from "node:util"
 import { Effect } from "effect"
-import { isPair } from "#harness/dev/differential/facts.ts"
-import { missingFacts, summaryOf } from "#harness/dev/differential/missing-facts.ts"
-import { readFacts, recordFacts, storedFactsFile, writeFacts } from "#harness/dev/differential/real-facts.ts"
-import { playableScenarios } from "#harness/dev/differential/playable-scenarios.ts"
 import { compareOnKubernetes, generatedFor } from "#harness/dev/differential/whole-cluster.ts"
 import { buildKubernetes } from "#harness/external/confirm/build.ts"
 import { writeRealTrace } from "#harness/external/confirm/confirm.ts"
@@ -51,43 +44,18 @@ const compareEndStates = async (seed: number, minutes: number, hasFaults: boolea
   )
 }
 
-const replaceFacts = async (seed: number, count: number): Promise<void> => {
-  const kubernetes = await Effect.runPromise(buildKubernetes(() => {}))
-  const { scenarios, unused } = playableScenarios(seed, count)
-  if (unused.length > 0) console.log(`No scenario has: ${unused.join(", ")}`)
-  const facts = await recordFacts(kubernetes, scenarios, (run, index) => {
-    writeRealTrace(`${directory}/scenario-${index}.ndjson`, run, undefined, `scenario ${index} of the stored facts`)
-    console.error(`played ${index + 1} of ${count} scenarios on ${kubernetes.label}`)
-  })
-  writeFacts(storedFactsFile, facts)
-}
-
-const compareFacts = (): void => {
-  const real = readFacts(storedFactsFile)
-  const missing = missingFacts(real)
-  const rowOf = (fact: string): string => `${fact}\tscenarios ${real.shownBy[fact]!.join(", ")}`
-  const pairsFile = `${directory}/missing-pairs.tsv`
-  writeFileSync(pairsFile, missing.filter(isPair).map(rowOf).join("\n"))
-  for (const fact of missing) if (!isPair(fact)) console.log(rowOf(fact))
-  console.log([...summaryOf(real, missing), `The missing pairs are in ${pairsFile}`].join("\n"))
-}
-
 const { values } = parseArgs({
   options: {
     seed: { type: "string", default: "1" },
     minutes: { type: "string", default: "10" },
-    faults: { type: "boolean", default: false },
-    facts: { type: "boolean", default: false },
-    record: { type: "string" }
+    faults: { type: "boolean", default: false }
   }
 })
-const [seed, minutes, count] = [Number(values.seed), Number(values.minutes), Number(values.record ?? 1)]
-if (!Number.isInteger(seed) || !(minutes > 0) || !Number.isInteger(count) || count < 1) {
-  console.error("differential: --seed takes an integer, --minutes a positive number, and --record a positive integer")
+const [seed, minutes] = [Number(values.seed), Number(values.minutes)]
+if (!Number.isInteger(seed) || !(minutes > 0)) {
+  console.error("differential: --seed takes an integer, and --minutes a positive number")
   process.exit(64)
 }
 
 mkdirSync(directory, { recursive: true })
-if (values.record !== undefined) await replaceFacts(seed, count)
-if (values.facts) compareFacts()
-else if (values.record === undefined) await compareEndStates(seed, minutes, values.faults)
+await compareEndStates(seed, minutes, values.faults)

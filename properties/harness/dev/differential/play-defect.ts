@@ -11,7 +11,7 @@ import type { Kubernetes } from "#harness/external/on-kubernetes/commands.ts"
 import { onKubernetes, whyNotPlayable } from "#harness/external/on-kubernetes/input.ts"
 import { packageFile } from "#harness/package-files.ts"
 import { inputOfFile } from "#harness/dev/defect-input.ts"
-import { keptLines, type Recording } from "#harness/search/known-defects/recording.ts"
+import { keptLines, type Recording } from "#harness/search/real-runs/recording.ts"
 import type { KnownDefect } from "#properties/framework/property/known-defect.ts"
 
 /** ASSUMED: as for --confirm. */
@@ -42,12 +42,17 @@ const endOfRun = (): ((line: Line) => boolean) => {
   }
 }
 
-export const recordingOf = ({ input, lines }: Pick<RealRun, "input" | "lines">, on: string): Recording => {
+export const recordingOf = (
+  { input, lines }: Pick<RealRun, "input" | "lines">,
+  on: string,
+  name: string
+): Recording => {
   const healed_ms = lines.find(({ event }) => event.type === "phase.began" && event.phase === "healed")?.at_ms
   const end_ms = lines.at(-1)!.at_ms
   const afterHealing_ms = end_ms - (healed_ms ?? end_ms)
   const topology = Struct.omit(input.topology, ["rootCertificate"])
   return {
+    name,
     on,
     input: { ...Struct.omit(input, ["external", "stop_ms"]), topology, healed_ms: afterHealing_ms, until_ms: end_ms },
     lines: keptLines(lines),
@@ -94,7 +99,7 @@ export const playDefect = async (
       ? broken === undefined
       : isExemptedIn(run) || isExemptedIn(await playOnKubernetes(kubernetes, { ...input, seed }, { checks, signal }))
     const cell = tries === 1 ? "Yes" : `Yes, with seed ${seed}`
-    if (isShown) return { cell, recording: recordingOf(run, kubernetes.label) }
+    if (isShown) return { cell, recording: recordingOf(run, kubernetes.label, name) }
     onMiss(`seed ${seed}: ${broken?.message ?? undecided[0] ?? "no property was exempted for it"}`)
   }
   return { cell: "No" }

@@ -23,12 +23,17 @@ const bindingsIn = (lines: ReadonlyArray<Line>): Map<string, Array<string>> => {
 /** For one run. The filters and scores stay those of the simulator, so a node with a lower score is never chosen. */
 export const withSameTies = (realLines: ReadonlyArray<Line>): Parts["best"] => {
   const remaining = bindingsIn(realLines)
+  /** By uid: a pod whose binding has failed is tried again. */
+  const chosenFor = new Map<string, string>()
   return (plugins, pod, feasible, snapshot) => {
     const best = defaultParts.best(plugins, pod, feasible, snapshot)
+    const again = best.filter(({ name }) => name === chosenFor.get(pod.uid))
+    if (again.length > 0) return again
     const names = remaining.get(groupOf(pod.pod)) ?? []
     const index = names.findIndex((name) => best.some((node) => node.name === name))
     if (index < 0) return best
     const [chosen] = names.splice(index, 1)
+    chosenFor.set(pod.uid, chosen!)
     return best.filter(({ name }) => name === chosen)
   }
 }

@@ -7,7 +7,7 @@
  * - A known defect. properties/known-defects/NAME.ts has its cause and the properties that it breaks, and
  *   examples/known-defects/NAME.scenario.yaml shows it. Enter it in properties/known-defects/registry.ts.
  * - A deviation in which the simulator behaves better than Kubernetes. examples/unsimulated/NAME.scenario.yaml shows
- *   it. Enter it in properties/harness/search/known-defects/deviations.ts.
+ *   it. Enter it in properties/harness/search/real-runs/deviations.ts.
  * - A feature that is not simulated. Its row in model/objects/fields/ has a gap, with the fields that it `changes` and
  *   the name of its `recording`. examples/unsimulated/NAME.scenario.yaml shows it.
  */
@@ -15,10 +15,10 @@ import { rmSync, writeFileSync } from "node:fs"
 import { Effect } from "effect"
 import { playDefect } from "#harness/dev/differential/play-defect.ts"
 import { buildKubernetes } from "#harness/external/confirm/build.ts"
-import { encodeRecording, recordingFile } from "#harness/search/known-defects/recording.ts"
+import { batchFile, encodeBatch } from "#harness/search/real-runs/batches.ts"
 import { type PlayedDefects, playedDefects, playedDefectsFile } from "#harness/spec/played-defects.ts"
 import { knownDefects } from "#properties/known-defects.ts"
-import { allRecorded } from "#harness/search/known-defects/recorded.ts"
+import { allRecorded } from "#harness/search/real-runs/recorded.ts"
 
 /** Keeps only the results of known defects, and only those of the version in `added`. */
 export const withResults = (earlier: PlayedDefects, added: PlayedDefects): PlayedDefects => {
@@ -38,8 +38,8 @@ const play = async (names: ReadonlyArray<string>): Promise<void> => {
   for (const defect of allRecorded.filter(({ name }) => names.length === 0 || names.includes(name))) {
     const { cell, recording } = await playDefect(defect, kubernetes, (text) => console.log(`${defect.name}, ${text}`))
     console.log(`${defect.name}: ${cell}`)
-    if (recording === undefined) rmSync(recordingFile(defect.name), { force: true })
-    else writeFileSync(recordingFile(defect.name), encodeRecording(recording))
+    if (recording === undefined) rmSync(batchFile(defect.name), { force: true })
+    else writeFileSync(batchFile(defect.name), encodeBatch([recording]))
     const played = withResults(playedDefects(), { version: kubernetes.label, results: { [defect.name]: cell } })
     writeFileSync(playedDefectsFile, `${JSON.stringify(played, undefined, 2)}\n`)
   }

@@ -146,9 +146,7 @@ export const checkCampaign = async (flags: CampaignFlags & Additions, context: M
   const task = { properties: own, module: fileOf(flags.properties), kubernetes: plan.kubernetes, waived: flags.waive }
   // The recordings have neither the planted bug nor the change.
   const hasRecordings = search !== undefined && (plan.bug ?? choice.change) === undefined
-  const recorded = hasRecordings
-    ? (await import("#harness/search/known-defects/report.ts")).onRecordings(task)
-    : undefined
+  const recorded = hasRecordings ? (await import("#harness/search/real-runs/report.ts")).onRecordings(task) : undefined
   const building_ms = performance.now()
   const real = flags.onKubernetes ? await kubernetesOf(plan.kubernetes, context) : undefined
   // --minutes does not count the build.

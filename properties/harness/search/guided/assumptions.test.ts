@@ -5,8 +5,8 @@ import { always, identified } from "#properties/framework/property.ts"
 import { disturbancesIn } from "#harness/checks/users/assumptions.ts"
 import { run } from "#harness/run.ts"
 import { fastest, inputOfScenario } from "#harness/search/guided/scenario-input.ts"
-import { readRecording } from "#harness/search/known-defects/recording.ts"
-import { violationsIn } from "#harness/search/known-defects/violations.ts"
+import { readBatch } from "#harness/search/real-runs/batches.ts"
+import { judged } from "#harness/search/real-runs/violations.ts"
 import { copyOfCases, inDirectory } from "#properties/testing/cases.ts"
 
 /** A forced deletion violates it, and so does a grace period of 0. */
@@ -99,9 +99,9 @@ it("a scenario is judged up to the step that breaks an assumption", async () => 
 })
 
 it("a recording that breaks an assumption is not judged", () => {
-  const recording = readRecording("attachment-not-listed")
+  const [recording] = readBatch("attachment-not-listed")
   const violationsWith = (assume) =>
-    violationsIn(recording, [identified(always({ id: "no", says: "", each: "pods", check: () => false, assume }))])
+    judged(recording, [identified(always({ id: "no", says: "", each: "pods", check: () => false, assume }))]).violations
   expect(violationsWith({ never: ["clock-jump"] })).toHaveLength(1)
   expect(violationsWith({ faults: [], never: ["delete-pod", "force-delete", "scale", "edit"] })).toEqual([])
 })

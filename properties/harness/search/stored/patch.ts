@@ -14,12 +14,12 @@ const isObject = (value: unknown): value is Parts => typeof value === "object" &
 const hasTimestamp = (value: unknown): boolean =>
   isObject(value) ? Object.values(value).some(hasTimestamp) : isTimestamp(value)
 
-/** `now_s` is the time of the change, in whole seconds from the start of the run. */
-export const patchOf = (before: unknown, after: unknown, now_s: number): Patch => {
+/** `now_s` is the time of the change, in whole seconds from the start of the run. Without it, timestamps stay exact. */
+export const patchOf = (before: unknown, after: unknown, now_s?: number): Patch => {
   if (after === undefined) return []
-  if (isTimestamp(after)) return Math.floor((Date.parse(after) - epoch_ms) / 1_000) - now_s
+  if (now_s !== undefined && isTimestamp(after)) return Math.floor((Date.parse(after) - epoch_ms) / 1_000) - now_s
   const isAlike = isObject(before) && Array.isArray(before) === Array.isArray(after)
-  if (!isObject(after) || !(isAlike || hasTimestamp(after))) return [after]
+  if (!isObject(after) || !(isAlike || (now_s !== undefined && hasTimestamp(after)))) return [after]
   const old: Parts = isAlike ? before : {}
   const keys = Array.isArray(after) ? [...after.keys()] : Object.keys({ ...old, ...after })
   const changes = keys.flatMap((key) =>
@@ -33,7 +33,7 @@ const timestamps = new Map<number, string>()
 const timestampAt = (at_s: number): string => timeOf(epoch_ms + 1_000 * at_s)
 
 /** The result shares its unchanged parts with `before`, and its new ones with the patch. */
-export const patched = (before: unknown, patch: Patch, now_s: number): unknown => {
+export const patched = (before: unknown, patch: Patch, now_s = 0): unknown => {
   if (typeof patch === "number") return timestamps.getOrInsertComputed(now_s + patch, timestampAt)
   if (patch.length < 2) return patch[0]
   const isList = patch[0] === "length"
