@@ -3,7 +3,7 @@
  * Deviates: A pod's status lacks `resources` and `allocatedResources` of the whole pod. No verdict rests on this,
  * because a claim that reads these fields is inconclusive.
  */
-import { conditionsOf, isComplete, isOwned, isSidecarOf } from "#impl/kubelet/conditions.ts"
+import { conditionsOf, isOwned, isSidecarOf } from "#impl/kubelet/conditions.ts"
 import {
   ephemeralStatus, asTerminated, containerStatus, withoutUndefined, initStatus, type StatusInput, type ProbeResultsOf
 } from "#impl/kubelet/container-status.ts"
@@ -15,6 +15,7 @@ import { equal } from "#model/objects/equality.ts"
 import type { ContainerState, ContainerStatus, Pod, PodCondition, PodPhase, PodStatus } from "#model/objects/pod.ts"
 import { isTerminal } from "#model/objects/pod/phase.ts"
 import { allRestartingCondition, allRestartingReason } from "#model/objects/pod/restart-rules.ts"
+import { isStatic } from "#model/objects/pod/static.ts"
 import { timeOf } from "#model/objects/time.ts"
 
 const willRestart = (
@@ -82,12 +83,15 @@ const byName = (statuses: ReadonlyArray<ContainerStatus>): ReadonlyArray<Contain
 
 type Statuses = Readonly<Record<"containers" | "inits", ReadonlyArray<ContainerStatus>>>
 
-/** The statuses in a terminated pod. The first init container counts as terminated even if it never ran. */
-const terminatedStatuses = (pod: Pod, { containers, inits }: Statuses): Statuses => {
-  const isInitialised = inits.every((one) => isComplete(pod, one) || isSidecarOf(pod, one) && one.state.terminated)
-  return { containers: isInitialised ? containers.map(asTerminated) : containers,
-    inits: inits.map((one, index) => index === 0 ? asTerminated(one) : one) }
-}
+/**
+ * The statuses in a terminated pod. The first init container counts as terminated even if it never ran.
+ * Deviates: Kubernetes writes these in a further status, and decides by an earlier version of the pod.
+ * (row containers-of-failed-pod)
+ */
+const terminatedStatuses = ({ containers, inits }: Statuses, isInitialised: boolean): Statuses => ({
+  containers: isInitialised ? containers.map(asTerminated) : containers,
+  inits: inits.map((one, index) => index === 0 ? asTerminated(one) : one)
+})
 
 const hasNeverRun = ({ lastState, state }: ContainerStatus): boolean =>
   state.waiting !== undefined && lastState.terminated === undefined
@@ -101,10 +105,9 @@ export const statusFor = (input: StatusInput, before: PodStatus, holdsTerminal: 
   const { hostIP, pod, view, wall_ms } = input
   const found: Statuses = { containers: pod.spec.containers.map((one) => containerStatus(input, one)),
     inits: pod.spec.initContainers?.map((one) => initStatus(input, one)) ?? none }
-  const { containers, inits } = input.isTerminated ? terminatedStatuses(pod, found) : found
-  const computed = input.failure === "deadline" ? "Failed" : phaseOf(input, containers, inits)
+  const computed = input.failure === "deadline" ? "Failed" : phaseOf(input, found.containers, found.inits)
   const apiPhase = pod.status.phase
-  const isWithheld = holdsTerminal && (isTerminal(computed) || input.failure !== undefined)
+  const isWithheld = holdsTerminal && (isTerminal(computed) || (input.failure !== undefined && !isStatic(pod)))
   const phase = isTerminal(apiPhase) ? apiPhase : isWithheld ? before.phase : computed
   const sandbox = newestSandbox(view)
   const hasSandbox = sandbox?.state === "ready"
@@ -116,6 +119,8 @@ export const statusFor = (input: StatusInput, before: PodStatus, holdsTerminal: 
   const shown = isTerminal(apiPhase) ? apiPhase : isStillPending ? "Pending" : computed
   const state = { ...found, phase: shown, hasSandbox, isResetting }
   const conditions = conditionsOf(pod, state, before.conditions ?? noConditions, wall_ms)
+  const { containers, inits } =
+    input.isTerminated ? terminatedStatuses(found, hasCondition({ conditions }, "Initialized")) : found
   return withoutUndefined({
     phase,
     observedGeneration: pod.metadata.generation,

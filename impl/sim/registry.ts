@@ -29,7 +29,9 @@ export class Registry {
     image: string, identity: string, isCached: boolean, owner: ProcessScheduler
   ): Effect.Effect<void, ImagePullFailed> {
     return Effect.suspend(() => {
-      if (this.isStalled) return Effect.andThen(owner.sleep(resumption_ms), this.#pull(image, identity, isCached, owner))
+      if (this.isStalled) {
+        return Effect.andThen(owner.sleep(resumption_ms), this.#pull(image, identity, isCached, owner))
+      }
       if (this.isDown || !this.#has(image)) return this.#reject(image, owner)
       const u = isCached || this.#isFast ? 0 : this.#chance.stream("registry/pull", `${image} ${identity}`).unit()
       const pull_ms = limits.pull_ms_min + Math.floor((limits.pull_ms_max - limits.pull_ms_min) * u * u)

@@ -123,7 +123,7 @@ export const kubeletDifferences: ReadonlyArray<Difference> = [
   },
   {
     name: "deadline-of-rejected-pod",
-    says: "Kubernetes changes the reason of a rejected pod to DeadlineExceeded at its deadline. The simulator does not.",
+    says: "Kubernetes gives a rejected pod the reason DeadlineExceeded at its deadline. The simulator does not.",
     fields: ["pods status.reason", "pods status.message"],
     effect: "adds",
     when: "a kubelet rejects a pod with activeDeadlineSeconds",
@@ -192,6 +192,17 @@ export const kubeletDifferences: ReadonlyArray<Difference> = [
     detector: onChange("pods", ({ object }) => isEndedByKubelet(object) && hasEarlyExit(object))
   },
   {
+    name: "containers-of-failed-pod",
+    says:
+      "When Kubernetes' kubelet fails a pod, a container without its probe counts as ready, and one that waits is " +
+      "reported as lost only in a later status. The simulator does neither.",
+    fields: ["pods status.containerStatuses[].ready", "pods status.containerStatuses[].state"],
+    effect: "lacks",
+    when: "a pod passes its deadline or is evicted while a container is not ready",
+    detector: onChange("pods", ({ object }) => object.status.reason === "DeadlineExceeded" || isEndedByKubelet(object)),
+    recording: "deadline-while-unready"
+  },
+  {
     name: "restart-beside-sidecar",
     says:
       "If no regular container of a pod runs, Kubernetes restarts one only after the last sidecar has started again. " +
@@ -236,7 +247,7 @@ export const kubeletDifferences: ReadonlyArray<Difference> = [
   },
   {
     name: "sidecar-oom-score",
-    says: "Kubernetes gives a sidecar an OOM score that is no higher than the regular containers'. The simulator does not.",
+    says: "Kubernetes limits a sidecar's OOM score to that of the regular containers. The simulator does not.",
     fields: ofContainers,
     effect: "adds",
     when: "a node that is out of memory kills a container of a pod with a sidecar",
@@ -295,7 +306,7 @@ export const kubeletDifferences: ReadonlyArray<Difference> = [
   },
   {
     name: "shortened-grace-period",
-    says: "In Kubernetes, a container that is stopping keeps its grace period. In the simulator, a shorter one applies.",
+    says: "In Kubernetes, a stopping container keeps its grace period. In the simulator, a shorter one applies.",
     fields: ["containers"],
     effect: "adds",
     when: "the grace period of a terminating pod is shortened",
@@ -313,8 +324,8 @@ export const kubeletDifferences: ReadonlyArray<Difference> = [
   {
     name: "mount-of-terminating-claim",
     says:
-      "Kubernetes mounts a terminating claim that still has its finalizer, and rejects a pod above the driver's limit " +
-      "of attachments. In the simulator, both pods wait.",
+      "Kubernetes mounts a terminating claim that still has its finalizer, and rejects a pod above the driver's " +
+      "limit of attachments. In the simulator, both pods wait.",
     fields: ofPodStatus,
     effect: "lacks",
     when: "a claim is deleted before its pod has started",

@@ -44,7 +44,7 @@ const triggerTimes = new WeakMap<View, TriggerTimes>()
 
 const subsetsOf = (service: Service, selected: ReadonlyArray<Pod>): ReadonlyArray<Subset> => {
   const { ports: wanted = [], publishNotReadyAddresses } = service.spec
-  const pods = selected.filter((pod) => publishNotReadyAddresses === true || pod.metadata.deletionTimestamp === undefined)
+  const pods = selected.filter(({ metadata }) => publishNotReadyAddresses || metadata.deletionTimestamp === undefined)
   const { groups } = groupsOf(service, pods)
   return repacked([...groups].toSorted(([a], [b]) => a < b ? -1 : 1).flatMap(([, group]) => {
     const endpoints = [...group.endpoints.values()]

@@ -182,10 +182,13 @@ export class TaintEviction {
   #markAndDelete({ namespace, name }: Eviction): Effect.Effect<void, ApiError> {
     return Effect.gen({ self: this }, function*() {
       const { metadata: { generation, resourceVersion }, status } = yield* this.#client.get("pods", namespace, name)
+      // An equal condition is not written again, so it keeps its generation (UpdatePodCondition).
+      const earlier = status.conditions?.find(({ reason }) => reason === "DeletionByTaintManager")
+      const observedGeneration = earlier?.observedGeneration ?? generation
       const target: PodCondition = {
         type: "DisruptionTarget", status: "True", reason: "DeletionByTaintManager",
         message: "Taint manager: deleting due to NoExecute taint", lastTransitionTime: timeOf(this.#process.wall_ms()),
-        ...generation !== undefined && { observedGeneration: generation }
+        ...observedGeneration !== undefined && { observedGeneration }
       }
       yield* this.#client.patchStatus("pods", namespace, name,
         { metadata: { resourceVersion }, status: { conditions: withCondition(status.conditions ?? [], target) } })
