@@ -52,7 +52,10 @@ export class PodWorkers {
     this.#loop = new WorkerLoop(dependencies, (worker) => this.#terminated(worker))
   }
 
-  /** Handles an added or updated pod. */
+  /**
+   * Handles an added or updated pod.
+   * Deviates: A new status also starts a sync. In Kubernetes only a new spec does. (row early-back-off-reason)
+   */
   onPod(pod: Pod): void {
     const existing = this.#workers.get(pod.metadata.uid)
     if (existing === undefined) return this.#add(pod)

@@ -196,11 +196,24 @@ export const kubeletDifferences: ReadonlyArray<Difference> = [
     says:
       "When Kubernetes' kubelet fails a pod, a container without its probe counts as ready, and one that waits is " +
       "reported as lost only in a later status. The simulator does neither.",
-    fields: ["pods status.containerStatuses[].ready", "pods status.containerStatuses[].state"],
+    fields: ["ready", "started", "state"].map((field) => `pods status.containerStatuses[].${field}`),
     effect: "lacks",
     when: "a pod passes its deadline or is evicted while a container is not ready",
     detector: onChange("pods", ({ object }) => object.status.reason === "DeadlineExceeded" || isEndedByKubelet(object)),
     recording: "deadline-while-unready"
+  },
+  {
+    name: "early-back-off-reason",
+    says:
+      "Kubernetes reports CrashLoopBackOff only with the pod's next sync, which may be the one that restarts the " +
+      "container. The simulator reports it at once.",
+    fields: ["pods status.containerStatuses[].state", "pods status.containerStatuses[].lastState"],
+    effect: "lacks",
+    when: "a container waits for its restart",
+    detector: onChange("pods", ({ object: { status } }) =>
+      (status.containerStatuses ?? []).some(({ state }) => state.waiting?.reason === "CrashLoopBackOff")
+    ),
+    recording: "restart-controllers-while-backing-off"
   },
   {
     name: "restart-beside-sidecar",

@@ -32,7 +32,7 @@ interface Simulated {
   readonly situations: ReadonlyArray<Situation>
 }
 
-const seeds_max = 6
+const seeds_max = 12
 /** A simulated run goes on for this long after its steps, because it may be behind the real one. */
 const overtime_ms = 15_000
 const events_max = 40_000
