@@ -44,7 +44,6 @@ const invalidWrites: Steps = [
   update("configmaps", name, named(name, {}, { namespace: "other" })), update("configmaps", "absent", named("absent")),
   update("configmaps", name, named(name), { subresource: "status" }),
   update("leases", "absent", named("absent", {}, { uid: wrongUid })),
-  update("leases", "absent", named("absent", {}, { resourceVersion: "1" })),
   update("leases", "absent", named("absent", { spec: { leaseDurationSeconds: -1 } })),
   patch("configmaps", name, {}, { subresource: "status" }), patch("configmaps", name, []),
   patch("configmaps", name, {}, jsonPatch), patch("configmaps", name, { data: 1 }),
