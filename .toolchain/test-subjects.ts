@@ -9,7 +9,7 @@ export const alwaysRun: ReadonlyArray<string> = [
   `${harness}/run/{regressions,simulator-version}`,
   `${harness}/{bugs/catalogue,dev/strength/suites/named-bugs}`,
   "properties/kubernetes/controllers/*/planted",
-  `${harness}/dev/{compatibility,laws/*}`
+  `${harness}/dev/{compatibility,laws/*,real-runs/comparison}`
 ]
 
 interface Subject {

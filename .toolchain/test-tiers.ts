@@ -78,7 +78,7 @@ const table: ReadonlyArray<Rows> = [
       `${harness}/model-check/{explore,explore/composition}`,
       `${harness}/run/{regressions,event-triggers,simulator-version,focused,request-faults,traffic}`,
       `${harness}/run/{pod-placement,livelock,free-volumes}`,
-      `${harness}/checks/conformance/*`,
+      `${harness}/checks/{conformance/*,users/differences}`,
       `${harness}/dev/{fidelity,real-runs,stored-runs}/*`,
       `${harness}/search/recipes/conditions`,
       `${harness}/dev/strength/{allowances/play,blame,bug-search,near-misses,rule-mutation}`,

@@ -70,7 +70,7 @@ export interface PodState {
 export const isSidecarOf = ({ spec }: Pod, { name }: ContainerStatus): boolean =>
   initsOf(spec).some((one) => one.name === name && isSidecar(one))
 /** True for an init container that has succeeded, or a sidecar that has started. */
-export const isComplete = (pod: Pod, status: ContainerStatus): boolean =>
+const isComplete = (pod: Pod, status: ContainerStatus): boolean =>
   isSidecarOf(pod, status) ? status.started === true : status.ready
 
 const initialised = (

@@ -147,7 +147,7 @@ const statusOfRuns = (input: StatusInput, { image, name }: Container): Container
         image: latest.image }
     }
     return { ...common, state: { waiting: reason }, lastState: ended, restartCount: latest.attempt,
-      containerID: latest.id }
+      containerID: latest.id, image: latest.image }
   }
   if (latest === undefined) return withoutRun(input, name, image, reason)
   if (isTerminated) return { ...common, ...last, state: unknownTermination, restartCount: latest.attempt }

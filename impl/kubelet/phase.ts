@@ -15,7 +15,6 @@ import { equal } from "#model/objects/equality.ts"
 import type { ContainerState, ContainerStatus, Pod, PodCondition, PodPhase, PodStatus } from "#model/objects/pod.ts"
 import { isTerminal } from "#model/objects/pod/phase.ts"
 import { allRestartingCondition, allRestartingReason } from "#model/objects/pod/restart-rules.ts"
-import { isStatic } from "#model/objects/pod/static.ts"
 import { timeOf } from "#model/objects/time.ts"
 
 const willRestart = (
@@ -107,11 +106,10 @@ export const statusFor = (input: StatusInput, before: PodStatus, holdsTerminal: 
     inits: pod.spec.initContainers?.map((one) => initStatus(input, one)) ?? none }
   const computed = input.failure === "deadline" ? "Failed" : phaseOf(input, found.containers, found.inits)
   const apiPhase = pod.status.phase
-  const isWithheld = holdsTerminal && (isTerminal(computed) || (input.failure !== undefined && !isStatic(pod)))
-  const phase = isTerminal(apiPhase) ? apiPhase : isWithheld ? before.phase : computed
+  const phase = isTerminal(apiPhase) ? apiPhase : holdsTerminal && isTerminal(computed) ? before.phase : computed
   const sandbox = newestSandbox(view)
   const hasSandbox = sandbox?.state === "ready"
-  const isResetting = input.restartsAll && runsToReset(pod, view).length > 0
+  const isResetting = !input.isTerminated && input.restartsAll && runsToReset(pod, view).length > 0
   // The conditions are computed before TerminatePod fails a pod in which a container has never run.
   const isStillPending = input.isTerminated && input.failure === undefined && found.containers.some(hasNeverRun)
     && !hasFailedInit(input, found.inits)

@@ -205,13 +205,13 @@ export const kubeletDifferences: ReadonlyArray<Difference> = [
   {
     name: "early-back-off-reason",
     says:
-      "Kubernetes reports CrashLoopBackOff only with the pod's next sync, which may be the one that restarts the " +
-      "container. The simulator reports it at once.",
+      "Kubernetes reports a back-off with the pod's next sync. The simulator reports CrashLoopBackOff at once, and " +
+      "ImagePullBackOff only after its next attempt.",
     fields: ["pods status.containerStatuses[].state", "pods status.containerStatuses[].lastState"],
     effect: "lacks",
-    when: "a container waits for its restart",
+    when: "a container waits for its restart or for another pull",
     detector: onChange("pods", ({ object: { status } }) =>
-      (status.containerStatuses ?? []).some(({ state }) => state.waiting?.reason === "CrashLoopBackOff")
+      (status.containerStatuses ?? []).some(({ state }) => /BackOff|ErrImagePull/.test(state.waiting?.reason ?? ""))
     ),
     recording: "restart-controllers-while-backing-off"
   },

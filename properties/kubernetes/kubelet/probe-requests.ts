@@ -10,7 +10,8 @@ import type { Container, Pod } from "#model/objects/pod.ts"
 import type { History } from "#properties/framework/history.ts"
 import { request_ms } from "#properties/framework/history/bounds.ts"
 import { processRestart } from "#properties/kubernetes/kubelet/exemptions.ts"
-import { machineOf, clockTolerance_ms, statusesOf } from "#properties/kubernetes/kubelet/facts.ts"
+import { machineOf, clockTolerance_ms, podUidOf, statusesOf, using } from "#properties/kubernetes/kubelet/facts.ts"
+import { Kubelets } from "#properties/kubernetes/kubelet/kubelets.ts"
 import { containerOf, type ProbeSpec } from "#properties/kubernetes/kubelet/programs.ts"
 import { always, type EventContext, type Property } from "#properties/framework/property.ts"
 
@@ -84,16 +85,19 @@ const hasPort = ({ ports = [] }: Container, { httpGet, tcpSocket }: ProbeSpec): 
 const failureReasons = { exec: /^(timedOut|exit code [1-9]\d*)$/, other: /^(refused|reset|timedOut|code [45]\d\d)$/ }
 
 const probesRunningContainers = always({
-  id: "kubelet.probe-target-valid", needs: ["pods"],
+  id: "kubelet.probe-target-valid", ...using(Kubelets),
   says: "a kubelet probes only running containers and existing named ports, and a failure's reason fits the probe",
   trust: { unchecked: "that it observed the container exit, and when it probed: no simulator event shows a probe, "
     + "and its chart requires an exit only before the next start" },
   each: ["probe.failed", "probe.succeeded"], recalls: ["containerStatus.exited"],
-  check: (event, { entity, history, last, line }) => {
+  check: (event, { actor, entity, history, last, line }) => {
     // The prober uses the pod's status (worker.go doProbe), which lags behind the runtime. The time at which the probe
     // was sent (`asked_ms`) is therefore compared with the exit as the kubelet observed it.
     const exit = last("containerStatus.exited", entity.slice(0, entity.lastIndexOf("/")))
-    if (exit?.event.id === event.id && event.asked_ms > exit.clock_ms + request_ms) {
+    // A termination computes no status until all containers have stopped, so its probes do not learn of an exit.
+    const [termination] = history.part(Kubelets).worker(actor, podUidOf(entity))?.terminations ?? []
+    const isUnreported = termination !== undefined && exit !== undefined && exit.at_ms >= termination.at_ms
+    if (exit?.event.id === event.id && !isUnreported && event.asked_ms > exit.clock_ms + request_ms) {
       return `ran probe ${entity} at ${event.asked_ms} ms, after its container had exited at ${exit.clock_ms} ms`
     }
     const { container, spec } = probeOf(history, line) ?? {}
