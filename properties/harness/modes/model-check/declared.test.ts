@@ -23,7 +23,10 @@ describe("a change", () => {
   })
 
   it("that deletes ready pods before Pending ones contradicts a requirement that it does not replace", async () => {
-    const wrong = example("victims-one-by-one").replace(" || !isOrdinary(write.target)", "")
+    // It still deletes a Pending pod if no other is left. Otherwise it would also fail to converge.
+    const wrong = example("victims-one-by-one")
+      .replace(" || !isOrdinary(write.target)", "")
+      .replace("target === undefined ? []", "target === undefined ? write")
     const { contradicts, status } = await verdictOf(wrong, "check", "--jobs", "1", "--seed", "1")
     expect([status, contradicts]).toEqual([1, expect.arrayContaining([expect.stringMatching(/unready|unbound|phase/)])])
   })
